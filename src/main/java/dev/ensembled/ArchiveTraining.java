@@ -25,7 +25,7 @@ import javax.net.ssl.SSLContext;
  * discarded.
  */
 final class ArchiveTraining {
-    private static final String LIST =
+    private static final String SAMPLE_LIST =
             """
             {"items": [{"metadata": {"namespace": "a", "name": "b", "generation": 1}, "spec": {"version": "3.9.5", "voters": 1},
              "status": {"observedGeneration": 1, "conditions": [{"type": "Ready", "status": "False", "message": "m"}],
@@ -36,13 +36,13 @@ final class ArchiveTraining {
 
     /** Takes the path of the sample repository. */
     public static void main(String... args) throws Exception {
-        Path work = Files.createTempDirectory("ensembled-archive");
+        Path workDir = Files.createTempDirectory("ensembled-archive");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try {
             serve(server);
-            String api = "http://127.0.0.1:" + server.getAddress().getPort();
-            String kubeconfig = kubeconfig(work, api).toString();
-            store(work);
+            String apiUrl = "http://127.0.0.1:" + server.getAddress().getPort();
+            String kubeconfig = writeKubeconfig(workDir, apiUrl).toString();
+            populateStore(workDir);
             // Connections to a real cluster use TLS.
             SSLContext.getDefault().createSSLEngine().getSupportedCipherSuites();
             for (List<String> command : List.of(
@@ -52,26 +52,26 @@ final class ArchiveTraining {
                     List.of("validate", args[0]),
                     List.of("validate", "-o", "json", args[0]),
                     List.of("render", args[0]),
-                    List.of("plan", "--server", api, args[0]),
+                    List.of("plan", "--server", apiUrl, args[0]),
                     List.of("get", "-A", "--kubeconfig", kubeconfig),
                     List.of("get", "-A", "-o", "yaml", "--kubeconfig", kubeconfig),
                     List.of("status", "b", "-n", "a", "--kubeconfig", kubeconfig),
                     List.of("history", "b", "-n", "a", "--kubeconfig", kubeconfig),
-                    List.of("get", "--dir", work.toString()),
-                    List.of("status", "b", "--dir", work.toString()),
+                    List.of("get", "--dir", workDir.toString()),
+                    List.of("status", "b", "--dir", workDir.toString()),
                     List.of("complete", "--", "status", "--kubeconfig", kubeconfig, ""),
-                    List.of("pause", "b", "--dir", work.toString()))) {
+                    List.of("pause", "b", "--dir", workDir.toString()))) {
                 run(command);
             }
         } finally {
             server.stop(0);
-            delete(work);
+            delete(workDir);
         }
     }
 
-    private static void store(Path dir) throws IOException {
+    private static void populateStore(Path dir) throws IOException {
         ZooKeeperEnsemble resource =
-                new ObjectMapper().readerFor(ZooKeeperEnsemble.class).readValue(item());
+                new ObjectMapper().readerFor(ZooKeeperEnsemble.class).readValue(sampleResource());
         LocalStore store = new LocalStore(dir, Clock.systemUTC());
         store.accept(resource, new SourceStatus("1", "f", "Synced", null, "https://git", "here"));
         store.writeStatus(resource.id(), EnsembleStatus.empty(), resource.getStatus());
@@ -91,13 +91,13 @@ final class ArchiveTraining {
         Ensembled.commandLine(arguments).setOut(discard).setErr(discard).execute(arguments);
     }
 
-    private static String item() {
-        return LIST.substring(LIST.indexOf('[') + 1, LIST.lastIndexOf(']'));
+    private static String sampleResource() {
+        return SAMPLE_LIST.substring(SAMPLE_LIST.indexOf('[') + 1, SAMPLE_LIST.lastIndexOf(']'));
     }
 
     private static void serve(HttpServer server) {
         server.createContext("/", exchange -> {
-            byte[] body = (exchange.getRequestURI().getPath().endsWith("/b") ? item() : LIST)
+            byte[] body = (exchange.getRequestURI().getPath().endsWith("/b") ? sampleResource() : SAMPLE_LIST)
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -106,9 +106,9 @@ final class ArchiveTraining {
         server.start();
     }
 
-    private static Path kubeconfig(Path work, String api) throws IOException {
+    private static Path writeKubeconfig(Path workDir, String apiUrl) throws IOException {
         return Files.writeString(
-                work.resolve("kubeconfig"),
+                workDir.resolve("kubeconfig"),
                 """
                 apiVersion: v1
                 kind: Config
@@ -117,6 +117,6 @@ final class ArchiveTraining {
                 clusters: [{name: c, cluster: {server: "API"}}]
                 users: [{name: u, user: {token: none}}]
                 """
-                        .replace("API", api));
+                        .replace("API", apiUrl));
     }
 }

@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "\"ensembled COMMAND --help\" describes a command, with examples."})
 public final class Ensembled {
-    /** In the order in which the help lists them. */
+    /** The subcommands, in the order in which the help lists them. */
     private static final List<Class<?>> COMMANDS = List.of(
             PlanCommand.class,
             GetCommand.class,
@@ -63,7 +63,7 @@ public final class Ensembled {
             CompleteCommand.class);
 
     /** The completion commands need to see all other commands. */
-    private static final Set<Class<?>> NEED_ALL = Set.of(CompletionCommand.class, CompleteCommand.class);
+    private static final Set<Class<?>> COMPLETION_COMMANDS = Set.of(CompletionCommand.class, CompleteCommand.class);
 
     private Ensembled() {}
 
@@ -75,10 +75,10 @@ public final class Ensembled {
         CommandLine commands = commandLine(args)
                 .setOut(new PrintWriter(System.out, true, UTF_8))
                 .setErr(new PrintWriter(System.err, true, UTF_8));
-        int code = commands.execute(args);
+        int exitCode = commands.execute(args);
         // Auto-flush only covers complete lines.
         commands.getOut().flush();
-        System.exit(code);
+        System.exit(exitCode);
     }
 
     /**
@@ -89,16 +89,16 @@ public final class Ensembled {
         CommandLine line = new CommandLine(new Ensembled());
         // A loop, not a method reference: classes that lambdas refer to are linked when the CDS archive is created, and
         // linked classes with an old class file version, such as picocli's, are excluded from the archive.
-        for (Class<?> command : commands(arguments)) {
+        for (Class<?> command : selectCommands(arguments)) {
             line.addSubcommand(command);
         }
         return line.setCommandName(Program.name()).setCaseInsensitiveEnumValuesAllowed(true);
     }
 
-    private static List<Class<?>> commands(String... arguments) {
+    private static List<Class<?>> selectCommands(String... arguments) {
         return COMMANDS.stream()
                 .filter(type -> arguments.length > 0 && nameOf(type).equals(arguments[0]))
-                .filter(type -> !NEED_ALL.contains(type))
+                .filter(type -> !COMPLETION_COMMANDS.contains(type))
                 .findFirst()
                 .<List<Class<?>>>map(List::of)
                 .orElse(COMMANDS);

@@ -40,8 +40,8 @@ final class BackupMaker {
     private final EnsembleData data;
     private final Jobs jobs;
     private final Clock clock;
-    private final Consumer<EnsembleId> changed;
-    private final PerEnsemble<KnownBackups> known;
+    private final Consumer<EnsembleId> onChange;
+    private final PerEnsemble<KnownBackups> knownBackups;
 
     BackupMaker(
             Destinations destinations,
@@ -49,98 +49,101 @@ final class BackupMaker {
             Jobs jobs,
             InMemoryState state,
             Clock clock,
-            Consumer<EnsembleId> changed) {
+            Consumer<EnsembleId> onChange) {
         this.destinations = destinations;
         this.data = data;
         this.jobs = jobs;
         this.clock = clock;
-        this.changed = changed;
-        this.known = state.perEnsemble();
+        this.onChange = onChange;
+        this.knownBackups = state.perEnsemble();
     }
 
     /**
-     * Returns the current backup status; empty if the last reported one still applies. Periodically re-lists the
+     * Returns the current backup status; empty if the last reported status still applies. Periodically re-lists the
      * destination.
      */
-    Optional<BackupStatus> status(Desired desired, EnsembleStatus reported) {
+    Optional<BackupStatus> status(Desired desired, EnsembleStatus storedStatus) {
         BackupSpec spec = desired.spec().backup();
         if (spec == null) {
-            known.remove(desired.id());
+            knownBackups.remove(desired.id());
             return Optional.empty();
         }
-        BackupStatus last = Objects.requireNonNullElse(reported.backup(), BackupStatus.NONE);
-        KnownBackups now = known.compute(desired.id(), (id, before) -> {
-            if (before == null) {
-                return KnownBackups.reported(spec.destination(), last);
+        BackupStatus lastStatus = Objects.requireNonNullElse(storedStatus.backup(), BackupStatus.NONE);
+        KnownBackups currentState = knownBackups.compute(desired.id(), (id, previous) -> {
+            if (previous == null) {
+                return KnownBackups.fromStatus(spec.destination(), lastStatus);
             }
-            boolean destinationChanged = !before.destination().equals(spec.destination())
-                    && before.status().running() == null;
+            boolean destinationChanged = !previous.destination().equals(spec.destination())
+                    && previous.status().running() == null;
             return destinationChanged
-                    ? KnownBackups.reported(
-                            spec.destination(), new BackupStatus(null, null, null, last.handledRequest()))
-                    : before;
+                    ? KnownBackups.fromStatus(
+                            spec.destination(), new BackupStatus(null, null, null, lastStatus.handledRequest()))
+                    : previous;
         });
-        Instant time = clock.instant();
-        KnownBackups reading = now.reading(time);
-        if (now.needsRefresh(time) && known.replace(desired.id(), now, reading)) {
-            jobs.read(() -> read(desired.id(), spec, reading));
+        Instant currentTime = clock.instant();
+        KnownBackups refreshingState = currentState.withRefreshStarted(currentTime);
+        if (currentState.needsRefresh(currentTime)
+                && knownBackups.replace(desired.id(), currentState, refreshingState)) {
+            jobs.submitListing(() -> loadBackups(desired.id(), spec, refreshingState));
         }
-        return Optional.of(now).filter(KnownBackups::loaded).map(KnownBackups::status);
+        return Optional.of(currentState).filter(KnownBackups::loaded).map(KnownBackups::status);
     }
 
     /**
      * Lists the backups. No backup runs before the first listing, so that is the time to clean up after the previous
      * daemon.
      */
-    private void read(EnsembleId id, BackupSpec spec, KnownBackups begun) {
+    private void loadBackups(EnsembleId id, BackupSpec spec, KnownBackups initialState) {
         try {
-            if (!begun.loaded()) {
+            if (!initialState.loaded()) {
                 data.clean(id);
             }
-            List<Backup> found =
+            List<Backup> listedBackups =
                     catalog(id, spec).list().stream().map(BackupRecord::backup).toList();
             // A backup that completed in the meantime may be missing from the list.
-            update(id, before -> before.hasSameBackups(begun) ? before.found(found) : before);
+            update(
+                    id,
+                    previous -> previous.hasSameBackups(initialState) ? previous.withBackups(listedBackups) : previous);
         } catch (IOException | RuntimeException e) {
             String reason = logFailure(id, "the list of the backups cannot be read", e);
             // Only a failed first listing is reported. Later, the previous list stays valid, and backups may still
             // succeed.
-            update(id, before -> before.loaded() ? before : before.failed(clock.instant(), reason));
+            update(id, previous -> previous.loaded() ? previous : previous.withFailure(clock.instant(), reason));
         }
     }
 
     Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
-        Optional<Membership> committed =
+        Optional<Membership> membership =
                 Membership.newest(observed.members().stream().map(Member::server));
         Optional<String> version = observed.members().stream()
                 .flatMap(member -> member.server().serving().stream())
                 .map(Server.Serving::version)
                 .findFirst();
-        if (committed.isEmpty() || version.isEmpty()) {
+        if (membership.isEmpty() || version.isEmpty()) {
             return new Outcome.Blocked(Gate.BACKUP, "no server is serving, so the data cannot be copied");
         }
         EnsembleId id = desired.id();
-        KnownBackups before = known.get(id);
+        KnownBackups previous = knownBackups.get(id);
         Instant startedAt = clock.instant();
-        known.computeIfPresent(id, (key, last) -> last.begun(startedAt, step.request()));
-        if (jobs.tryBackUp(() -> backUp(desired, committed.get(), version.get(), step))) {
-            changed.accept(id);
+        knownBackups.computeIfPresent(id, (key, entry) -> entry.withBackupStarted(startedAt, step.request()));
+        if (jobs.tryBackUp(() -> backUp(desired, membership.get(), version.get(), step))) {
+            onChange.accept(id);
             return new Outcome.Applied();
         }
-        known.computeIfPresent(id, (key, last) -> before);
+        knownBackups.computeIfPresent(id, (key, entry) -> previous);
         return new Outcome.Blocked(Gate.BACKUP, "the backups of other ensembles are being made");
     }
 
-    private void backUp(Desired desired, Membership committed, String version, DataStep.BackUp step)
+    private void backUp(Desired desired, Membership membership, String version, DataStep.BackUp step)
             throws InterruptedException {
         EnsembleId id = desired.id();
         BackupSpec spec = desired.spec().backup();
         String startTime = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         try {
             Catalog catalog = catalog(id, spec);
-            Backup made = EvictedException.retrying(() -> {
-                try (Copy copy = data.copy(desired, committed)) {
-                    Backup begun = new Backup(
+            Backup completedBackup = EvictedException.runWithRetry(() -> {
+                try (Copy copy = data.copy(desired, membership)) {
+                    Backup startedBackup = new Backup(
                             startTime,
                             null,
                             copy.result().znodes(),
@@ -150,18 +153,18 @@ final class BackupMaker {
                             step.upgrade().orElse(null),
                             step.rollback().orElse(null),
                             step.stop().orElse(null));
-                    return catalog.add(begun, copy, DataSettings.of(desired.spec()));
+                    return catalog.add(startedBackup, copy, DataSettings.of(desired.spec()));
                 }
             });
             LogEntry.of("backup made")
                     .with(LogKey.ENSEMBLE, id)
-                    .with(LogKey.WHAT, made.time())
+                    .with(LogKey.WHAT, completedBackup.time())
                     .info(LOG);
-            update(id, before -> before.made(made));
+            update(id, previous -> previous.withBackupAdded(completedBackup));
             prune(id, spec, catalog);
         } catch (IOException | RuntimeException | Error e) {
             String reason = logFailure(id, "the backup failed", e);
-            update(id, before -> before.failed(clock.instant(), reason));
+            update(id, previous -> previous.withFailure(clock.instant(), reason));
         }
     }
 
@@ -170,8 +173,8 @@ final class BackupMaker {
      */
     private void prune(EnsembleId id, BackupSpec spec, Catalog catalog) {
         try {
-            List<Backup> kept = catalog.prune(spec);
-            update(id, before -> before.found(kept));
+            List<Backup> retainedBackups = catalog.prune(spec);
+            update(id, previous -> previous.withBackups(retainedBackups));
         } catch (IOException | RuntimeException e) {
             LogEntry.of("old backups not deleted")
                     .with(LogKey.ENSEMBLE, id)
@@ -184,14 +187,17 @@ final class BackupMaker {
         return new Catalog(destinations.named(spec.destination()), id, clock);
     }
 
-    private static String logFailure(EnsembleId id, String what, Throwable failure) {
+    private static String logFailure(EnsembleId id, String message, Throwable failure) {
         String reason = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
-        LogEntry.of(what).with(LogKey.ENSEMBLE, id).with(LogKey.REASON, reason).warn(LOG);
-        return what + ": " + reason;
+        LogEntry.of(message)
+                .with(LogKey.ENSEMBLE, id)
+                .with(LogKey.REASON, reason)
+                .warn(LOG);
+        return message + ": " + reason;
     }
 
     private void update(EnsembleId id, UnaryOperator<KnownBackups> change) {
-        known.computeIfPresent(id, (key, before) -> change.apply(before));
-        changed.accept(id);
+        knownBackups.computeIfPresent(id, (key, previous) -> change.apply(previous));
+        onChange.accept(id);
     }
 }

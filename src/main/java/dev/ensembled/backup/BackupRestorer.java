@@ -38,7 +38,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Restores backups to the servers' volumes. A failed restore is retried with backoff, starting at one minute, or
- * immediately if the spec changes or the user asks again. Thread-safe.
+ * immediately if the spec changes or the user repeats the request. Thread-safe.
  */
 final class BackupRestorer {
     private static final Logger LOG = Logger.getLogger(BackupRestorer.class);
@@ -49,10 +49,10 @@ final class BackupRestorer {
     private final EnsembleData data;
     private final Jobs jobs;
     private final Clock clock;
-    private final Consumer<EnsembleId> changed;
+    private final Consumer<EnsembleId> onChange;
     private final PerEnsemble<Attempt> attempts;
     private final PerEnsemble<Cleanup> cleanups;
-    private final PerEnsemble<Check> lastCheck;
+    private final PerEnsemble<Check> lastChecks;
 
     /** The state of the last attempt to clean up after a cancelled restore. */
     private enum Cleanup {
@@ -61,12 +61,12 @@ final class BackupRestorer {
     }
 
     /**
-     * What triggered a restore. A different cause calls for a new attempt: a spec change or new request may fix the
+     * What triggered a restore. A different cause triggers a new attempt: a spec change or new request may fix the
      * failure, and more can be checked once a rollback has stopped the servers.
      */
     private record Cause(long generation, String request, boolean stopsServers) {
-        static Cause of(Desired desired, EnsembleStatus reported) {
-            Memory memory = reported.memory();
+        static Cause of(Desired desired, EnsembleStatus storedStatus) {
+            Memory memory = storedStatus.memory();
             boolean stopsServers =
                     memory.rollingBack().isPresent() && memory.restoreSource().isPresent();
             return new Cause(desired.generation(), memory.handledRestore(), stopsServers);
@@ -90,41 +90,42 @@ final class BackupRestorer {
             Jobs jobs,
             InMemoryState state,
             Clock clock,
-            Consumer<EnsembleId> changed) {
+            Consumer<EnsembleId> onChange) {
         this.destinations = destinations;
         this.data = data;
         this.jobs = jobs;
         this.clock = clock;
-        this.changed = changed;
+        this.onChange = onChange;
         this.attempts = state.perEnsemble(jobs::cancelRestore);
         this.cleanups = state.perEnsemble();
-        this.lastCheck = state.perEnsemble();
+        this.lastChecks = state.perEnsemble();
     }
 
-    Filling state(Desired desired, EnsembleStatus reported) {
-        RestoreSource source = reported.memory().desiredDataSource().orElse(null);
+    Filling state(Desired desired, EnsembleStatus storedStatus) {
+        RestoreSource source = storedStatus.memory().desiredDataSource().orElse(null);
         if (source == null && attempts.remove(desired.id()) != null) {
             // The restore may still be running if the resource was deleted and recreated without this status.
             jobs.cancelRestore(desired.id());
         }
-        cleanAfterCancellation(desired.id(), reported);
+        cleanAfterCancellation(desired.id(), storedStatus);
         return Optional.ofNullable(attempts.get(desired.id()))
-                .filter(last -> last.from().equals(source) && !shouldRetry(last, Cause.of(desired, reported)))
+                .filter(previous ->
+                        previous.from().equals(source) && !shouldRetry(previous, Cause.of(desired, storedStatus)))
                 .map(Attempt::filling)
                 .orElse(Filling.NOT_BEGUN);
     }
 
     /** A daemon killed during the check leaves pods attached to the volumes, and no later attempt would remove them. */
-    private void cleanAfterCancellation(EnsembleId id, EnsembleStatus reported) {
-        Memory memory = reported.memory();
+    private void cleanAfterCancellation(EnsembleId id, EnsembleStatus storedStatus) {
+        Memory memory = storedStatus.memory();
         boolean mayBeCancelled =
                 memory.handledRestore() != null && memory.restoreSource().isEmpty();
         if (!mayBeCancelled) {
             return;
         }
-        Cleanup last = cleanups.put(id, Cleanup.BEGUN);
-        if (last != Cleanup.BEGUN) {
-            jobs.read(() -> clean(id, last == Cleanup.FAILED));
+        Cleanup previous = cleanups.put(id, Cleanup.BEGUN);
+        if (previous != Cleanup.BEGUN) {
+            jobs.submitListing(() -> clean(id, previous == Cleanup.FAILED));
         }
     }
 
@@ -143,21 +144,23 @@ final class BackupRestorer {
         }
     }
 
-    private boolean shouldRetry(Attempt last, Cause now) {
-        return switch (last.filling().state()) {
+    private boolean shouldRetry(Attempt previous, Cause currentCause) {
+        return switch (previous.filling().state()) {
             case FAILED ->
-                !last.retryAt().isAfter(clock.instant()) || !last.cause().equals(now);
-            case CHECKED -> !last.cause().equals(now);
+                !previous.retryAt().isAfter(clock.instant())
+                        || !previous.cause().equals(currentCause);
+            case CHECKED -> !previous.cause().equals(currentCause);
             case NOT_BEGUN, RUNNING, DONE -> false;
         };
     }
 
-    void begin(Desired desired, EnsembleStatus reported, DataStep.CheckBackup step) {
-        begin(desired, reported, step.from(), name(step.from()) + " is being checked", () -> {
-            boolean keepsTemplate = reported.memory().rollingBack().isPresent() && reported.isTrue(Release.PENDING);
-            return withData(desired, step.from(), keepsTemplate, found -> {
-                requireEpoch(Epochs.next(reported), found);
-                lastCheck.put(desired.id(), Check.of(found));
+    void begin(Desired desired, EnsembleStatus storedStatus, DataStep.CheckBackup step) {
+        begin(desired, storedStatus, step.from(), describeSource(step.from()) + " is being checked", () -> {
+            boolean keepsTemplate =
+                    storedStatus.memory().rollingBack().isPresent() && storedStatus.isTrue(Release.PENDING);
+            return withData(desired, step.from(), keepsTemplate, restoreData -> {
+                requireEpoch(Epochs.next(storedStatus), restoreData);
+                lastChecks.put(desired.id(), Check.of(restoreData));
                 if (!step.servers().isEmpty()) {
                     data.requireVolumes(desired, step.servers());
                 }
@@ -166,98 +169,102 @@ final class BackupRestorer {
         });
     }
 
-    void begin(Desired desired, EnsembleStatus reported, DataStep.FillVolumes step) {
-        Work<Filling> work = () -> withData(desired, step.from(), false, found -> fill(desired, step, found));
-        begin(desired, reported, step.from(), name(step.from()) + " is being put on the volumes", work);
+    void begin(Desired desired, EnsembleStatus storedStatus, DataStep.FillVolumes step) {
+        Work<Filling> work =
+                () -> withData(desired, step.from(), false, restoreData -> fill(desired, step, restoreData));
+        begin(desired, storedStatus, step.from(), describeSource(step.from()) + " is being put on the volumes", work);
     }
 
-    private static String name(RestoreSource from) {
+    private static String describeSource(RestoreSource from) {
         return from instanceof Recovery recovery ? "the data of member " + recovery.source() : "the backup";
     }
 
-    private void begin(Desired desired, EnsembleStatus reported, RestoreSource from, String what, Work<Filling> work) {
+    private void begin(
+            Desired desired, EnsembleStatus storedStatus, RestoreSource from, String description, Work<Filling> work) {
         EnsembleId id = desired.id();
         int failures = Optional.ofNullable(attempts.get(id))
-                .filter(last -> last.from().equals(from) && last.filling().state() != State.CHECKED)
+                .filter(previous ->
+                        previous.from().equals(from) && previous.filling().state() != State.CHECKED)
                 .map(Attempt::failures)
                 .orElse(0);
-        Filling running = new Filling(State.RUNNING, what);
-        Cause cause = Cause.of(desired, reported);
-        Attempt run = new Attempt(from, cause, running, clock.instant(), failures);
-        attempts.put(id, run);
-        changed.accept(id);
+        Filling runningState = new Filling(State.RUNNING, description);
+        Cause cause = Cause.of(desired, storedStatus);
+        Attempt attempt = new Attempt(from, cause, runningState, clock.instant(), failures);
+        attempts.put(id, attempt);
+        onChange.accept(id);
         jobs.restore(id, () -> {
             Filling result = runToCompletion(desired, from, work);
             // Has no effect if a newer restore has started in the meantime.
-            attempts.replace(id, run, new Attempt(from, cause, result, clock.instant(), failures + 1));
-            changed.accept(id);
+            attempts.replace(id, attempt, new Attempt(from, cause, result, clock.instant(), failures + 1));
+            onChange.accept(id);
         });
     }
 
     private Filling runToCompletion(Desired desired, RestoreSource from, Work<Filling> work)
             throws InterruptedException {
         try {
-            return EvictedException.retrying(work);
+            return EvictedException.runWithRetry(work);
         } catch (IOException | RuntimeException | Error e) {
             String reason = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
             LogEntry.of("backup not restored")
                     .with(LogKey.ENSEMBLE, desired.id())
                     .with(LogKey.REASON, reason)
                     .warn(LOG);
-            return new Filling(State.FAILED, name(from) + " cannot be restored: " + reason);
+            return new Filling(State.FAILED, describeSource(from) + " cannot be restored: " + reason);
         }
     }
 
-    private Filling fill(Desired desired, DataStep.FillVolumes step, RestoreData found)
+    private Filling fill(Desired desired, DataStep.FillVolumes step, RestoreData restoreData)
             throws IOException, InterruptedException {
-        long epoch = requireEpoch(step.epoch(), found);
+        long epoch = requireEpoch(step.epoch(), restoreData);
         // A check reads the whole file twice while the ensemble is down, so reuse the last check for one attempt.
-        Check check = lastCheck.remove(desired.id());
-        if (check == null || !check.sha256().equals(found.sha256())) {
-            check = Check.of(found);
+        Check check = lastChecks.remove(desired.id());
+        if (check == null || !check.sha256().equals(restoreData.sha256())) {
+            check = Check.of(restoreData);
         }
-        Snapshot snapshot = new WithoutSessions(found.stored(), check.bytes());
+        Snapshot snapshot = new WithoutSessions(restoreData.stored(), check.bytes());
         data.fill(desired, step.servers(), step.membership(), epoch, snapshot);
         LogEntry.of("volumes filled with a backup")
                 .with(LogKey.ENSEMBLE, desired.id())
-                .with(LogKey.WHAT, found.name())
+                .with(LogKey.WHAT, restoreData.name())
                 .info(LOG);
         return new Filling(State.DONE, "", epoch);
     }
 
     /** Returns the epoch in which the servers start from this data. */
-    private static long requireEpoch(long planned, RestoreData found) throws IOException {
-        Optional<String> overflow = Epochs.overflow(planned, found.stored().zxid());
+    private static long requireEpoch(long plannedEpoch, RestoreData restoreData) throws IOException {
+        Optional<String> overflow =
+                Epochs.overflow(plannedEpoch, restoreData.stored().zxid());
         if (overflow.isPresent()) {
             throw new IOException(overflow.get());
         }
-        return Epochs.forData(planned, found.stored().zxid());
+        return Epochs.forData(plannedEpoch, restoreData.stored().zxid());
     }
 
-    /** Data that the spec's servers can start from, unless it is damaged. */
+    /** Data that is compatible with the spec, but has not been checked for corruption yet. */
     private record RestoreData(String name, String sha256, Snapshot stored) {}
 
     private interface DataAction {
-        Filling apply(RestoreData found) throws IOException, InterruptedException;
+        Filling apply(RestoreData restoreData) throws IOException, InterruptedException;
     }
 
     /**
-     * Opens the data to restore, and passes it to {@code use}.
+     * Opens the data to restore, and passes it to {@code action}.
      *
      * @param keepsTemplate whether the servers restart with an older pod template than the spec's
      */
-    private Filling withData(Desired desired, RestoreSource from, boolean keepsTemplate, DataAction use)
+    private Filling withData(Desired desired, RestoreSource from, boolean keepsTemplate, DataAction action)
             throws IOException, InterruptedException {
         if (from instanceof Recovery recovery) {
             try (Copy copy = data.copyOfVolumes(desired, recovery.source())) {
                 String name = "member " + recovery.source() + " at zxid 0x" + copy.zxid();
-                return use.apply(new RestoreData(name, copy.result().sha256(), copy));
+                return action.apply(new RestoreData(name, copy.result().sha256(), copy));
             }
         }
-        return withBackup(desired, (RestoreSpec) from, keepsTemplate, use);
+        return withBackup(desired, (RestoreSpec) from, keepsTemplate, action);
     }
 
-    private Filling withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, DataAction use)
+    private Filling withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, DataAction action)
             throws IOException, InterruptedException {
         EnsembleId id = from.ensemble() == null ? desired.id() : EnsembleId.of(from.ensemble());
         if (!id.namespace().equals(desired.id().namespace())
@@ -270,17 +277,18 @@ final class BackupRestorer {
         Catalog catalog = new Catalog(destinations.named(from.destination()), id, clock);
         // A user who requests a specific backup accepts losing the writes since then, so never fall back to an older
         // one.
-        boolean exact = from.ensemble() == null
+        boolean requiresExactMatch = from.ensemble() == null
                 && !from.backup().equals(RestoreSpec.LATEST)
                 && !from.equals(desired.spec().restore());
-        BackupRecord found = exact ? catalog.at(from.backup()) : catalog.get(from.backup());
-        requireReadable(found, desired.spec());
-        if (keepsTemplate && !found.settings().isEmpty()) {
-            throw new IOException(
-                    "its data needs " + String.join(" and ", found.settings().keySet())
-                            + ", which the servers may lack while a change is pending: finish or revert that change first");
+        BackupRecord backupRecord = requiresExactMatch ? catalog.at(from.backup()) : catalog.get(from.backup());
+        requireReadable(backupRecord, desired.spec());
+        if (keepsTemplate && !backupRecord.settings().isEmpty()) {
+            throw new IOException("its data needs "
+                    + String.join(" and ", backupRecord.settings().keySet())
+                    + ", which the servers may lack while a change is pending: finish or revert that change first");
         }
-        return use.apply(new RestoreData(id + " " + found.backup().time(), found.sha256(), catalog.open(found)));
+        return action.apply(new RestoreData(
+                id + " " + backupRecord.backup().time(), backupRecord.sha256(), catalog.open(backupRecord)));
     }
 
     /**
@@ -289,13 +297,14 @@ final class BackupRestorer {
      * @param bytes the size without sessions
      */
     private record Check(String sha256, long bytes) {
-        static Check of(RestoreData found) throws IOException {
+        static Check of(RestoreData restoreData) throws IOException {
             // Verify the checksum first: a corrupt znode length could request more memory than the daemon has.
-            try (InputStream content = found.stored().open()) {
+            try (InputStream content = restoreData.stored().open()) {
                 content.transferTo(OutputStream.nullOutputStream());
             }
-            try (InputStream content = new SessionlessSnapshot(found.stored().open())) {
-                return new Check(found.sha256(), content.transferTo(OutputStream.nullOutputStream()));
+            try (InputStream content =
+                    new SessionlessSnapshot(restoreData.stored().open())) {
+                return new Check(restoreData.sha256(), content.transferTo(OutputStream.nullOutputStream()));
             }
         }
     }
@@ -313,15 +322,15 @@ final class BackupRestorer {
         }
     }
 
-    private static void requireReadable(BackupRecord found, EnsembleSpec spec) throws IOException {
-        Optional<String> missing = DataSettings.missing(found.settings(), spec);
-        if (missing.isPresent()) {
-            throw new IOException("its data needs a setting that the spec does not have: add " + missing.get());
+    private static void requireReadable(BackupRecord backupRecord, EnsembleSpec spec) throws IOException {
+        Optional<String> missingSetting = DataSettings.missing(backupRecord.settings(), spec);
+        if (missingSetting.isPresent()) {
+            throw new IOException("its data needs a setting that the spec does not have: add " + missingSetting.get());
         }
-        if (Versions.isOlderMinor(spec.version(), found.backup().version())) {
-            throw new IOException("ZooKeeper " + found.backup().version() + " wrote it, which " + spec.version()
+        if (Versions.isOlderMinor(spec.version(), backupRecord.backup().version())) {
+            throw new IOException("ZooKeeper " + backupRecord.backup().version() + " wrote it, which " + spec.version()
                     + " may be unable to read: set spec.version to "
-                    + found.backup().version());
+                    + backupRecord.backup().version());
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * restart.
  */
 public final class BackupRuns implements BackupJobs, AutoCloseable {
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final Jobs jobs = new Jobs();
     private final BackupMaker maker;
     private final BackupRestorer restorer;
@@ -27,24 +27,24 @@ public final class BackupRuns implements BackupJobs, AutoCloseable {
     /**
      * Creates an idle instance.
      *
-     * @param leads whether this replica is active; if not, nothing is read or written
-     * @param changed called with an ensemble whose backup or restore state has changed
+     * @param isLeader whether this replica is active; if not, nothing is read or written
+     * @param onChange called with an ensemble whose backup or restore state has changed
      */
     public BackupRuns(
             Destinations destinations,
             EnsembleData data,
-            BooleanSupplier leads,
+            BooleanSupplier isLeader,
             InMemoryState state,
             Clock clock,
-            Consumer<EnsembleId> changed) {
-        this.leads = leads;
-        this.maker = new BackupMaker(destinations, data, jobs, state, clock, changed);
-        this.restorer = new BackupRestorer(destinations, data, jobs, state, clock, changed);
+            Consumer<EnsembleId> onChange) {
+        this.isLeader = isLeader;
+        this.maker = new BackupMaker(destinations, data, jobs, state, clock, onChange);
+        this.restorer = new BackupRestorer(destinations, data, jobs, state, clock, onChange);
     }
 
     @Override
     public Backups observe(Desired desired, EnsembleStatus status) {
-        return leads.getAsBoolean()
+        return isLeader.getAsBoolean()
                 ? new Backups(maker.status(desired, status), restorer.state(desired, status))
                 : Backups.UNKNOWN;
     }

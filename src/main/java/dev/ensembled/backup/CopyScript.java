@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 public final class CopyScript {
     /**
      * The id of the server that receives the data. It must be higher than all member ids: a member closes a connection
-     * from a lower id and dials back, but does not know this server's address. With TTL znodes enabled, ZooKeeper
-     * allows no higher id.
+     * from a lower id and dials back, but does not know this server's address. This is the highest id that ZooKeeper
+     * allows when TTL znodes are enabled.
      */
     public static final int LEARNER = 254;
 
@@ -31,11 +31,11 @@ public final class CopyScript {
     public record Result(String zxid, long znodes, long bytes, String sha256) {
         /** Parses the content of the file. */
         public static Result of(String text) throws IOException {
-            String[] words = text.strip().split(" ", -1);
-            if (words.length != 4) {
+            String[] fields = text.strip().split(" ", -1);
+            if (fields.length != 4) {
                 throw new IOException("the result of the backup cannot be read: '" + text + "'");
             }
-            return new Result(words[0], Long.parseLong(words[1]), Long.parseLong(words[2]), words[3]);
+            return new Result(fields[0], Long.parseLong(fields[1]), Long.parseLong(fields[2]), fields[3]);
         }
 
         /** Wraps the snapshot's stream, so that it throws at its end if the content differs from the verified copy. */

@@ -16,9 +16,9 @@ public interface EnsembleData {
      * Copies the data from the leader to a temporary server that never becomes a member, and verifies the copy by
      * starting a standalone server from it.
      *
-     * @param committed the committed membership
+     * @param membership the committed membership
      */
-    Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException;
+    Copy copy(Desired desired, Membership membership) throws IOException, InterruptedException;
 
     /** Makes and verifies the same kind of copy from the volumes of a stopped member, without modifying them. */
     Copy copyOfVolumes(Desired desired, int member) throws IOException, InterruptedException;

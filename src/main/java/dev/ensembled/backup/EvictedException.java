@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  */
 public final class EvictedException extends IOException {
     /** Draining several nodes can hit more than one attempt, but constant evictions must surface as a failure. */
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     public EvictedException(String message) {
         super(message);
@@ -22,20 +22,20 @@ public final class EvictedException extends IOException {
     }
 
     /** Runs the work, and retries it after an eviction. */
-    static <T> T retrying(Work<T> work) throws IOException, InterruptedException {
+    static <T> T runWithRetry(Work<T> work) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return work.run();
             } catch (IOException e) {
-                if (attempt == ATTEMPTS || !isCauseOf(e)) {
+                if (attempt == MAX_ATTEMPTS || !isCausedByEviction(e)) {
                     throw e;
                 }
             }
         }
     }
 
-    /** A destination wraps the exceptions of the stream that it reads. */
-    private static boolean isCauseOf(Throwable failure) {
+    /** Searches the whole cause chain, because a destination wraps the exceptions of the stream that it reads. */
+    private static boolean isCausedByEviction(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(EvictedException.class::isInstance);
     }

@@ -17,8 +17,8 @@ final class Jobs implements AutoCloseable {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final Semaphore backupPermits = new Semaphore(MAX_CONCURRENT_BACKUPS);
-    private final ExecutorService backups = threads(MAX_CONCURRENT_BACKUPS, "backup");
-    private final ExecutorService listings = threads(MAX_CONCURRENT_LISTINGS, "backup-list");
+    private final ExecutorService backups = newThreadPool(MAX_CONCURRENT_BACKUPS, "backup");
+    private final ExecutorService listings = newThreadPool(MAX_CONCURRENT_LISTINGS, "backup-list");
     private final Map<EnsembleId, Thread> restores = new ConcurrentHashMap<>();
 
     /** A task that stops when its thread is interrupted. */
@@ -26,15 +26,15 @@ final class Jobs implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    private static ExecutorService threads(int count, String name) {
-        return Executors.newFixedThreadPool(count, work -> {
-            Thread thread = new Thread(work, name);
+    private static ExecutorService newThreadPool(int count, String name) {
+        return Executors.newFixedThreadPool(count, task -> {
+            Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
         });
     }
 
-    void read(Runnable listing) {
+    void submitListing(Runnable listing) {
         listings.execute(listing);
     }
 
@@ -43,8 +43,8 @@ final class Jobs implements AutoCloseable {
      * time.
      */
     boolean tryBackUp(Job backup) {
-        boolean acquired = backupPermits.tryAcquire();
-        if (acquired) {
+        boolean hasPermit = backupPermits.tryAcquire();
+        if (hasPermit) {
             backups.execute(() -> {
                 try {
                     runUntilInterrupted(backup);
@@ -53,17 +53,17 @@ final class Jobs implements AutoCloseable {
                 }
             });
         }
-        return acquired;
+        return hasPermit;
     }
 
     /** Starts a restore, after cancelling the ensemble's previous restore and waiting for it to terminate. */
     void restore(EnsembleId ensemble, Job restore) {
-        restores.compute(ensemble, (id, previous) -> {
-            Thread next = new Thread(
+        restores.compute(ensemble, (id, previousThread) -> {
+            Thread restoreThread = new Thread(
                     () -> runUntilInterrupted(() -> {
                         try {
-                            if (previous != null) {
-                                cancelAndAwait(previous);
+                            if (previousThread != null) {
+                                cancelAndAwait(previousThread);
                             }
                             restore.run();
                         } finally {
@@ -71,24 +71,24 @@ final class Jobs implements AutoCloseable {
                         }
                     }),
                     "restore");
-            next.setDaemon(true);
-            next.start();
-            return next;
+            restoreThread.setDaemon(true);
+            restoreThread.start();
+            return restoreThread;
         });
     }
 
     /** Keeps waiting even if interrupted, because two restores must not write to the same volumes. */
-    private static void cancelAndAwait(Thread previous) throws InterruptedException {
-        boolean interrupted = false;
-        previous.interrupt();
-        while (previous.isAlive()) {
+    private static void cancelAndAwait(Thread previousThread) throws InterruptedException {
+        boolean wasInterrupted = false;
+        previousThread.interrupt();
+        while (previousThread.isAlive()) {
             try {
-                previous.join();
+                previousThread.join();
             } catch (InterruptedException e) {
-                interrupted = true;
+                wasInterrupted = true;
             }
         }
-        if (interrupted) {
+        if (wasInterrupted) {
             throw new InterruptedException();
         }
     }

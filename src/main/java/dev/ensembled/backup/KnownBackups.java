@@ -14,32 +14,38 @@ import java.util.stream.Stream;
  * The cached backup state of one ensemble. Immutable.
  *
  * @param destination the name of the destination
- * @param loaded whether this process has got a response or an error from the destination; until then, the last reported
- *     status applies
+ * @param loaded whether this process has received a response or an error from the destination; until then, the last
+ *     reported status applies
  * @param readAt when the destination was last listed
  */
 record KnownBackups(String destination, boolean loaded, Instant readAt, BackupStatus status) {
-    /** The list is refreshed periodically, because others may delete backups or add old ones. */
+    /** The list is refreshed periodically, because backups may be deleted or copied in externally. */
     private static final Duration REFRESH_INTERVAL = Duration.ofHours(1);
 
-    /** More than a spec can retain. Backups exceed this only if they cannot be deleted. */
+    /**
+     * The maximum number of listed backups, which is more than a spec can retain. It is exceeded only if old backups
+     * cannot be deleted.
+     */
     private static final int MAX_LISTED = 150;
 
-    static KnownBackups reported(String destination, BackupStatus last) {
+    static KnownBackups fromStatus(String destination, BackupStatus lastStatus) {
         return new KnownBackups(
                 destination,
                 false,
                 Instant.EPOCH,
                 // A running backup died with the previous daemon, so its request is pending again.
                 new BackupStatus(
-                        last.backups(), null, last.failed(), last.running() == null ? last.handledRequest() : null));
+                        lastStatus.backups(),
+                        null,
+                        lastStatus.failed(),
+                        lastStatus.running() == null ? lastStatus.handledRequest() : null));
     }
 
     boolean needsRefresh(Instant now) {
         return status.running() == null && !readAt.plus(REFRESH_INTERVAL).isAfter(now);
     }
 
-    KnownBackups reading(Instant now) {
+    KnownBackups withRefreshStarted(Instant now) {
         return new KnownBackups(destination, loaded, now, status);
     }
 
@@ -47,17 +53,17 @@ record KnownBackups(String destination, boolean loaded, Instant readAt, BackupSt
         return status.backups().equals(other.status.backups());
     }
 
-    KnownBackups found(List<Backup> backups) {
-        return with(new BackupStatus(backups, status.running(), status.failed(), status.handledRequest()));
+    KnownBackups withBackups(List<Backup> backups) {
+        return withStatus(new BackupStatus(backups, status.running(), status.failed(), status.handledRequest()));
     }
 
-    KnownBackups begun(Instant now, Optional<String> request) {
-        return with(new BackupStatus(
-                status.backups(), text(now), status.failed(), request.orElse(status.handledRequest())));
+    KnownBackups withBackupStarted(Instant now, Optional<String> request) {
+        return withStatus(new BackupStatus(
+                status.backups(), formatTime(now), status.failed(), request.orElse(status.handledRequest())));
     }
 
-    KnownBackups made(Backup backup) {
-        return with(new BackupStatus(
+    KnownBackups withBackupAdded(Backup backup) {
+        return withStatus(new BackupStatus(
                 Stream.concat(status.backups().stream(), Stream.of(backup))
                         .skip(Math.max(0, status.backups().size() + 1 - MAX_LISTED))
                         .toList(),
@@ -66,19 +72,22 @@ record KnownBackups(String destination, boolean loaded, Instant readAt, BackupSt
                 status.handledRequest()));
     }
 
-    KnownBackups failed(Instant now, String reason) {
-        int before = status.failed() == null || status.failed().attempts() == null
+    KnownBackups withFailure(Instant now, String reason) {
+        int previousAttempts = status.failed() == null || status.failed().attempts() == null
                 ? 0
                 : status.failed().attempts();
-        return with(new BackupStatus(
-                status.backups(), null, new Failed(text(now), reason, before + 1), status.handledRequest()));
+        return withStatus(new BackupStatus(
+                status.backups(),
+                null,
+                new Failed(formatTime(now), reason, previousAttempts + 1),
+                status.handledRequest()));
     }
 
-    private KnownBackups with(BackupStatus changed) {
-        return new KnownBackups(destination, true, readAt, changed);
+    private KnownBackups withStatus(BackupStatus newStatus) {
+        return new KnownBackups(destination, true, readAt, newStatus);
     }
 
-    private static String text(Instant time) {
+    private static String formatTime(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

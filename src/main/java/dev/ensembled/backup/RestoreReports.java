@@ -24,34 +24,35 @@ public record RestoreReports(SubtreeRestores restores, SubtreeRequest request) {
      * @throws IOException if the client disconnects, which cancels the restore
      */
     public void write(OutputStream out) throws IOException {
-        AtomicReference<SubtreeReport> latest = new AtomicReference<>(SubtreeReport.NONE);
-        FutureTask<SubtreeReport> work = new FutureTask<>(() -> restores.restore(request, latest::set));
-        Thread thread = new Thread(work, "restore of " + request.id());
+        AtomicReference<SubtreeReport> latestReport = new AtomicReference<>(SubtreeReport.NONE);
+        FutureTask<SubtreeReport> task = new FutureTask<>(() -> restores.restore(request, latestReport::set));
+        Thread thread = new Thread(task, "restore of " + request.id());
         thread.setDaemon(true);
         thread.start();
         try {
-            SubtreeReport report = latest.get();
+            SubtreeReport report = latestReport.get();
             while (!report.done()) {
-                report = next(work, latest);
+                report = awaitNextReport(task, latestReport);
                 out.write(JSON.writeValueAsBytes(report));
                 out.write('\n');
                 out.flush();
             }
         } finally {
-            work.cancel(true);
+            task.cancel(true);
         }
     }
 
-    private static SubtreeReport next(FutureTask<SubtreeReport> work, AtomicReference<SubtreeReport> latest) {
+    private static SubtreeReport awaitNextReport(
+            FutureTask<SubtreeReport> task, AtomicReference<SubtreeReport> latestReport) {
         try {
-            return work.get(REPORT_SECONDS, TimeUnit.SECONDS);
+            return task.get(REPORT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            return latest.get();
+            return latestReport.get();
         } catch (ExecutionException e) {
-            return latest.get().failed(String.valueOf(e.getCause().getMessage()));
+            return latestReport.get().failed(String.valueOf(e.getCause().getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return latest.get().failed("the daemon is shutting down: repeat the command");
+            return latestReport.get().failed("the daemon is shutting down: repeat the command");
         }
     }
 }

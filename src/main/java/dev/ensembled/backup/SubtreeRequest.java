@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param path the root znode of the subtree
  * @param create whether to create missing znodes; otherwise they are only counted
  * @param overwrite whether to replace znodes that differ
- * @param secret a random string known only to this client, because others can read the annotation
+ * @param secret a random string known only to this client, because other users can read the annotation
  */
 public record SubtreeRequest(
         String namespace, String name, String backup, String path, boolean create, boolean overwrite, String secret) {
@@ -50,9 +50,9 @@ public record SubtreeRequest(
 
     /** Returns why the request is invalid; empty if it is valid. */
     Optional<String> refusal() {
-        boolean complete =
+        boolean isComplete =
                 Stream.of(namespace, name, backup, path, secret).allMatch(text -> text != null && !text.isBlank());
-        return complete && secret.length() >= MIN_SECRET_LENGTH
+        return isComplete && secret.length() >= MIN_SECRET_LENGTH
                 ? part().refusal()
                 : Optional.of("the request is not complete: use a client of the same version as the daemon");
     }

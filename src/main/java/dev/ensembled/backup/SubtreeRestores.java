@@ -69,7 +69,7 @@ public final class SubtreeRestores {
 
     /** Whether the ensemble has the annotation that permits the request. */
     public boolean isPermitted(SubtreeRequest request) throws RestoreRejectedException {
-        return ensemble(request)
+        return findEnsemble(request)
                 .requests()
                 .restorePath()
                 .filter(request.permission()::equals)
@@ -84,7 +84,7 @@ public final class SubtreeRestores {
      */
     public SubtreeReport restore(SubtreeRequest request, Consumer<SubtreeReport> progress)
             throws RestoreRejectedException, IOException, InterruptedException {
-        StoredEnsemble ensemble = ensemble(request);
+        StoredEnsemble ensemble = findEnsemble(request);
         if (!permits.tryAcquire()) {
             throw new RestoreRejectedException("other restores are running: try again when they are done");
         }
@@ -103,7 +103,7 @@ public final class SubtreeRestores {
         Catalog catalog = new Catalog(destinations.named(destination), ensemble.id(), clock);
         Snapshot snapshot = catalog.open(catalog.at(request.backup()));
         SubtreeReport report = new SubtreeRestore(snapshot::open, request.part(), progress)
-                .run(server(ensemble), passwords.apply(ensemble.id()));
+                .run(chooseServer(ensemble), passwords.apply(ensemble.id()));
         if (request.create()) {
             LogEntry.of("part of a backup restored")
                     .with(LogKey.ENSEMBLE, ensemble.id())
@@ -114,17 +114,17 @@ public final class SubtreeRestores {
         return report;
     }
 
-    private StoredEnsemble ensemble(SubtreeRequest request) throws RestoreRejectedException {
-        Optional<String> refusal = request.refusal();
-        if (refusal.isPresent()) {
-            throw new RestoreRejectedException(refusal.get());
+    private StoredEnsemble findEnsemble(SubtreeRequest request) throws RestoreRejectedException {
+        Optional<String> validationError = request.refusal();
+        if (validationError.isPresent()) {
+            throw new RestoreRejectedException(validationError.get());
         }
         return store.get(request.id())
                 .orElseThrow(() -> new RestoreRejectedException("there is no ensemble " + request.id()));
     }
 
     /** Prefers a server other than the leader, which is busy ordering the writes of all clients. */
-    private HostPort server(StoredEnsemble ensemble) throws IOException {
+    private HostPort chooseServer(StoredEnsemble ensemble) throws IOException {
         try {
             return platform.observe(Desired.of(ensemble), ensemble.status(), ReadMode.CACHED).members().stream()
                     .filter(Member::serves)

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints a spec file for adopting an existing ensemble. Changes nothing. */
+/** Prints a spec file for adopting an existing ensemble. The command is read-only. */
 @Command(
         name = "adopt",
         mixinStandardHelpOptions = true,
@@ -49,20 +49,20 @@ public final class AdoptCommand implements Callable<Integer> {
     public Integer call() {
         String[] parts = name.split("/", -1);
         if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-            err("expected NAMESPACE/STATEFULSET, not " + name);
+            printError("expected NAMESPACE/STATEFULSET, not " + name);
             return ExitCode.USAGE;
         }
-        try (ExistingEnsembles existing = target.existing()) {
-            return print(AdoptionDraft.of(existing.read(parts[0], parts[1])));
+        try (ExistingEnsembles reader = target.existing()) {
+            return print(AdoptionDraft.of(reader.read(parts[0], parts[1])));
         } catch (TargetException e) {
-            err(e.getMessage());
+            printError(e.getMessage());
             return OBSTACLES;
         }
     }
 
     private int print(AdoptionDraft draft) {
         if (!draft.obstacles().isEmpty()) {
-            draft.obstacles().forEach(this::err);
+            draft.obstacles().forEach(this::printError);
             return OBSTACLES;
         }
         PrintWriter out = command.commandLine().getOut();
@@ -72,7 +72,7 @@ public final class AdoptCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void err(String message) {
+    private void printError(String message) {
         command.commandLine().getErr().println(Program.name() + ": " + SafeText.of(message));
     }
 }

@@ -45,15 +45,20 @@ public final class BackupCommand extends NamedCommand {
         if (waiting.requestOnly) {
             return 0;
         }
-        EnsembleResource requested = ensembles.get(ensemble.id().name());
-        Optional<String> token = requested.requests().backUp();
-        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, this::progress)
-                .until(requested, now -> isFinished(now, token) || isBlocked(now, token), BackupCommand::line);
-        return isFinished(last, token) ? reportResult(last) : reportUnfinished(ensembles, last, isBlocked(last, token));
+        EnsembleResource annotatedEnsemble = ensembles.get(ensemble.id().name());
+        Optional<String> token = annotatedEnsemble.requests().backUp();
+        EnsembleResource latest = new EnsemblePoller(ensembles, waiting.timeout, this::progress)
+                .pollUntil(
+                        annotatedEnsemble,
+                        current -> isFinished(current, token) || isBlocked(current, token),
+                        BackupCommand::progressLine);
+        return isFinished(latest, token)
+                ? reportResult(latest)
+                : reportUnfinished(ensembles, latest, isBlocked(latest, token));
     }
 
     private int reportResult(EnsembleResource ensemble) {
-        BackupStatus backup = status(ensemble);
+        BackupStatus backup = backupStatus(ensemble);
         if (backup.failed() != null || backup.newest().isEmpty()) {
             return fail(
                     backup.failed() == null
@@ -64,18 +69,18 @@ public final class BackupCommand extends NamedCommand {
         return 0;
     }
 
-    private int reportUnfinished(Ensembles ensembles, EnsembleResource last, boolean blocked) {
+    private int reportUnfinished(Ensembles ensembles, EnsembleResource latest, boolean blocked) {
         int code = fail((blocked
                         ? "the backup begins when the ensemble has a leader"
                         : "not complete within " + waiting.timeout.toSeconds() + " s")
-                + "; it stays requested, and \"" + Program.name() + " backups " + ensembles.arguments(last.id())
-                + "\" shows it. The ensemble is " + Summary.of(last).title() + ": "
-                + Summary.of(last).reason());
+                + "; it stays requested, and \"" + Program.name() + " backups " + ensembles.arguments(latest.id())
+                + "\" shows it. The ensemble is " + Summary.of(latest).title() + ": "
+                + Summary.of(latest).reason());
         return blocked ? ACTION_REQUIRED : code;
     }
 
     private static boolean isFinished(EnsembleResource ensemble, Optional<String> token) {
-        return hasStarted(ensemble, token) && status(ensemble).running() == null;
+        return hasStarted(ensemble, token) && backupStatus(ensemble).running() == null;
     }
 
     /** Only a missing leader blocks a backup. A pending change or a member that is down does not. */
@@ -87,18 +92,18 @@ public final class BackupCommand extends NamedCommand {
     }
 
     private static boolean hasStarted(EnsembleResource ensemble, Optional<String> token) {
-        return Objects.equals(status(ensemble).handledRequest(), token.orElse(null));
+        return Objects.equals(backupStatus(ensemble).handledRequest(), token.orElse(null));
     }
 
-    private static BackupStatus status(EnsembleResource ensemble) {
+    private static BackupStatus backupStatus(EnsembleResource ensemble) {
         return Optional.ofNullable(ensemble.status().backup()).orElse(BackupStatus.NONE);
     }
 
-    private static String line(EnsembleResource ensemble) {
-        String running = status(ensemble).running();
+    private static String progressLine(EnsembleResource ensemble) {
+        String startTime = backupStatus(ensemble).running();
         Summary summary = Summary.of(ensemble);
-        if (running != null) {
-            return "backing up since " + SafeText.of(running);
+        if (startTime != null) {
+            return "backing up since " + SafeText.of(startTime);
         }
         return summary.state() == State.SETTLED
                 ? "waiting for the daemon"

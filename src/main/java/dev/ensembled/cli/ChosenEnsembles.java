@@ -21,14 +21,14 @@ final class ChosenEnsembles {
         return options.open(allNamespaces);
     }
 
-    List<EnsembleResource> in(Ensembles ensembles) {
+    List<EnsembleResource> findIn(Ensembles ensembles) {
         return names.isEmpty()
                 ? ensembles.list()
                 : names.stream().map(ensembles::get).toList();
     }
 
     /** Whether exactly one ensemble was named. */
-    boolean isOne() {
+    boolean isSingleName() {
         return names.size() == 1;
     }
 }

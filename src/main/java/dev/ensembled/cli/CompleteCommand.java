@@ -49,46 +49,47 @@ public final class CompleteCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = command.commandLine().getOut();
-        boolean files = false;
+        boolean completesFiles = false;
         if (!words.isEmpty()) {
-            List<String> before = words.subList(0, words.size() - 1);
+            List<String> precedingWords = words.subList(0, words.size() - 1);
             String word = words.get(words.size() - 1);
             // Parse first, because picocli's own completion overwrites the same parameters with other words.
-            Optional<CommandSpec> parsed = parsed(before);
-            files = parsed.filter(CompleteCommand::endsInPath).isPresent();
-            List<String> names = parsed.map(CompleteCommand::names).orElse(List.of());
+            Optional<CommandSpec> subcommand = parseSubcommand(precedingWords);
+            completesFiles = subcommand.filter(CompleteCommand::isLastWordPath).isPresent();
+            List<String> names = subcommand.map(CompleteCommand::ensembleNames).orElse(List.of());
             Stream.concat(
-                            staticCandidates(before, word).stream(),
+                            staticCandidates(precedingWords, word).stream(),
                             names.stream().filter(name -> name.startsWith(word)))
                     .distinct()
                     .sorted()
                     .forEach(out::println);
         }
-        out.println(files ? FILES : NO_FILES);
+        out.println(completesFiles ? FILES : NO_FILES);
         out.flush();
         return 0;
     }
 
     /** Returns picocli's candidates: commands, option values, and options if the word begins with a dash. */
-    private List<String> staticCandidates(List<String> before, String word) {
-        List<String> all = new ArrayList<>(before);
-        all.add(word);
-        List<CharSequence> endings = new ArrayList<>();
-        AutoComplete.complete(command.root(), all.toArray(String[]::new), before.size(), word.length(), 0, endings);
-        return endings.stream()
-                .map(ending -> word + ending)
+    private List<String> staticCandidates(List<String> precedingWords, String word) {
+        List<String> arguments = new ArrayList<>(precedingWords);
+        arguments.add(word);
+        List<CharSequence> suffixes = new ArrayList<>();
+        AutoComplete.complete(
+                command.root(), arguments.toArray(String[]::new), precedingWords.size(), word.length(), 0, suffixes);
+        return suffixes.stream()
+                .map(suffix -> word + suffix)
                 .filter(candidate -> word.startsWith("-") || !candidate.startsWith("-"))
                 .toList();
     }
 
     /** Parses the words with the placeholder appended, and returns the subcommand; empty if the words are invalid. */
-    private Optional<CommandSpec> parsed(List<String> before) {
-        List<String> all = new ArrayList<>(before);
-        all.add(PLACEHOLDER);
+    private Optional<CommandSpec> parseSubcommand(List<String> precedingWords) {
+        List<String> arguments = new ArrayList<>(precedingWords);
+        arguments.add(PLACEHOLDER);
         try {
             CommandLine root = command.root().commandLine();
             return Optional.ofNullable(
-                            root.parseArgs(all.toArray(String[]::new)).subcommand())
+                            root.parseArgs(arguments.toArray(String[]::new)).subcommand())
                     .map(ParseResult::commandSpec);
         } catch (MissingParameterException e) {
             return Optional.of(e.getCommandLine().getCommandSpec());
@@ -98,21 +99,21 @@ public final class CompleteCommand implements Callable<Integer> {
     }
 
     /** Whether the last word is a file path. */
-    private static boolean endsInPath(CommandSpec parsed) {
-        return parsed.args().stream()
+    private static boolean isLastWordPath(CommandSpec subcommand) {
+        return subcommand.args().stream()
                 .filter(CompleteCommand::hasPlaceholder)
                 .anyMatch(parameter -> parameter.type() == Path.class
                         || List.of(parameter.auxiliaryTypes()).contains(Path.class));
     }
 
     /**
-     * Returns the ensemble names if the last word is an ensemble name. The user is waiting, so a slow cluster yields no
-     * names.
+     * Returns the ensemble names if the last word is an ensemble name. Returns no names if the cluster responds slowly,
+     * so that the shell does not hang.
      */
-    private static List<String> names(CommandSpec parsed) {
-        boolean named = parsed.positionalParameters().stream()
+    private static List<String> ensembleNames(CommandSpec subcommand) {
+        boolean expectsEnsembleName = subcommand.positionalParameters().stream()
                 .anyMatch(parameter -> parameter.paramLabel().equals(NAME) && hasPlaceholder(parameter));
-        if (!named || !(parsed.userObject() instanceof TargetCommand target)) {
+        if (!expectsEnsembleName || !(subcommand.userObject() instanceof TargetCommand target)) {
             return List.of();
         }
         try {

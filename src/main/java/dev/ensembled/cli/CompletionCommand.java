@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints a script that completes commands, options and their values, and the names of ensembles. */
+/** Prints a script that completes commands, options and their values, and ensemble names. */
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,

@@ -11,17 +11,17 @@ final class DaemonRun {
     private DaemonRun() {}
 
     /** Returns the exit code. A startup failure is printed to the given stream, because the log may go to a file. */
-    static int untilExit(PrintWriter err) {
+    static int runUntilExit(PrintWriter err) {
         HttpClients.allowProxyCredentials();
-        AtomicInteger exit = new AtomicInteger();
+        AtomicInteger exitCode = new AtomicInteger();
         Quarkus.run(null, (code, failure) -> {
-            exit.set(code);
+            exitCode.set(code);
             if (failure != null) {
                 err.println("ensembled failed to start: " + SafeText.of(rootMessage(failure)));
                 err.flush();
             }
         });
-        return exit.get();
+        return exitCode.get();
     }
 
     private static String rootMessage(Throwable failure) {

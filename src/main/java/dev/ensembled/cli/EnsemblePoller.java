@@ -15,27 +15,29 @@ import java.util.function.Predicate;
  * @param progress receives a line for each change
  */
 record EnsemblePoller(Ensembles ensembles, Duration timeout, Consumer<String> progress) {
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    EnsembleResource until(
-            EnsembleResource first, Predicate<EnsembleResource> condition, Function<EnsembleResource, String> line) {
+    EnsembleResource pollUntil(
+            EnsembleResource initial,
+            Predicate<EnsembleResource> condition,
+            Function<EnsembleResource, String> formatter) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        EnsembleResource current = first;
-        String printed = "";
+        EnsembleResource current = initial;
+        String previousLine = "";
         while (!condition.test(current) && System.nanoTime() - deadline < 0) {
-            String next = line.apply(current);
-            if (!next.equals(printed)) {
-                progress.accept(next);
-                printed = next;
+            String currentLine = formatter.apply(current);
+            if (!currentLine.equals(previousLine)) {
+                progress.accept(currentLine);
+                previousLine = currentLine;
             }
             try {
-                Thread.sleep(POLL.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return current;
             }
             try {
-                current = ensembles.get(first.id().name());
+                current = ensembles.get(initial.id().name());
             } catch (TargetException e) {
                 // The API server may be briefly unavailable, as during a control plane upgrade, so retry until the
                 // deadline

@@ -51,7 +51,7 @@ final class FileArguments {
     @Mixin
     private PolicyOptions installation;
 
-    /** The parsed files, and their number. */
+    /** The number of files, and the result of parsing them. */
     record Content(int files, ParsedCommit parsed) {}
 
     /**
@@ -78,13 +78,14 @@ final class FileArguments {
         Map<String, Patches.Use> patches = files.patches();
         // The environment variable may be unset or empty.
         String defaultNamespace = namespace == null || namespace.isBlank() ? DEFAULT_NAMESPACE : namespace;
-        ParsedCommit read = new SpecReader(defaultNamespace, installation.policy(), mirror).read(files.all(), patches);
-        CommitSize size = new CommitSize(files.all(), read);
-        ParsedCommit parsed = read.with(
+        ParsedCommit uncheckedCommit =
+                new SpecReader(defaultNamespace, installation.policy(), mirror).read(files.toList(), patches);
+        CommitSize size = new CommitSize(files.toList(), uncheckedCommit);
+        ParsedCommit parsed = uncheckedCommit.with(
                 size.refusal().stream().toList(),
                 Stream.concat(files.notes().stream(), size.condition().stream()).toList());
         parsed.notes().forEach(note -> err.println("note: " + SafeText.of(note.toString())));
         return Optional.of(new Content(
-                (int) files.all().stream().filter(file -> !file.context()).count(), parsed));
+                (int) files.toList().stream().filter(file -> !file.context()).count(), parsed));
     }
 }

@@ -27,10 +27,10 @@ import java.util.function.Predicate;
  */
 record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiting) {
     private static final int ACTION_REQUIRED = 3;
-    private static final Duration START_ATTEMPTS = Duration.ofMinutes(1);
+    private static final Duration START_ATTEMPTS_TIMEOUT = Duration.ofMinutes(1);
 
     int replaceLostData(EnsembleResource initial, Backup backup) {
-        EnsembleResource ensemble = afterStartAttempts(initial);
+        EnsembleResource ensemble = awaitStartAttempts(initial);
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireLostData(ensemble);
         command.progress("backup: " + BackupTable.describe(backup));
@@ -44,16 +44,16 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
     }
 
     int recover(EnsembleResource initial, int survivor) {
-        EnsembleResource ensemble = afterStartAttempts(initial);
+        EnsembleResource ensemble = awaitStartAttempts(initial);
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireSurvivor(ensemble, survivor);
         command.progress("All members of " + ensemble.id() + " get the data of member " + survivor
                 + ", which may lack the last acknowledged writes, and every client session expires.");
-        Recovery ongoing = ensemble.status().memory().recovering();
-        if (ongoing != null
-                && ongoing.survivor() != survivor
+        Recovery activeRecovery = ensemble.status().memory().recovering();
+        if (activeRecovery != null
+                && activeRecovery.survivor() != survivor
                 && !ensemble.status().memory().canCancel()) {
-            command.progress("Member " + survivor + " may have the data of member " + ongoing.survivor()
+            command.progress("Member " + survivor + " may have the data of member " + activeRecovery.survivor()
                     + " by now; its own is then in the directory aside of its volumes.");
         }
         command.progress(requests.recover(ensemble, survivor));
@@ -77,48 +77,50 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
     }
 
     /**
-     * Waits out start attempts: whenever Kubernetes restarts a server without data, the gate is briefly member-down
-     * instead of data-lost.
+     * Waits until no server is trying to start. Whenever Kubernetes restarts a server without data, the gate is briefly
+     * member-down instead of data-lost.
      */
-    private EnsembleResource afterStartAttempts(EnsembleResource ensemble) {
-        Predicate<EnsembleResource> isConclusive = now -> now.status().leader() != null
-                || !RolloutRequests.stranded(now).isEmpty()
-                || !Summary.of(now).gate().equals(Optional.of(Gate.MEMBER_DOWN));
+    private EnsembleResource awaitStartAttempts(EnsembleResource ensemble) {
+        Predicate<EnsembleResource> isConclusive = current -> current.status().leader() != null
+                || !RolloutRequests.stranded(current).isEmpty()
+                || !Summary.of(current).gate().equals(Optional.of(Gate.MEMBER_DOWN));
         return isConclusive.test(ensemble)
                 ? ensemble
-                : new EnsemblePoller(ensembles, START_ATTEMPTS, command::progress)
-                        .until(ensemble, isConclusive, now -> "waiting for the members that are trying to start");
+                : new EnsemblePoller(ensembles, START_ATTEMPTS_TIMEOUT, command::progress)
+                        .pollUntil(
+                                ensemble, isConclusive, current -> "waiting for the members that are trying to start");
     }
 
-    private int awaitRestore(EnsembleResource requested, String source) {
-        Optional<String> request = requested.requests().restore();
-        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
-                .until(
-                        requested,
-                        now -> (isHandled(now, request) && (isServing(now) || isAtRest(now))) || isCancelled(now),
-                        now -> isHandled(now, request)
-                                        || !isLost(now)
-                                        || !RolloutRequests.stranded(now).isEmpty()
-                                ? line(now)
+    private int awaitRestore(EnsembleResource annotatedEnsemble, String source) {
+        Optional<String> request = annotatedEnsemble.requests().restore();
+        EnsembleResource latest = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
+                .pollUntil(
+                        annotatedEnsemble,
+                        current -> (isHandled(current, request) && (isServing(current) || isIdle(current)))
+                                || isCancelled(current),
+                        current -> isHandled(current, request)
+                                        || !isDataLost(current)
+                                        || !RolloutRequests.stranded(current).isEmpty()
+                                ? progressLine(current)
                                 : "waiting for the daemon");
-        if (isCancelled(last)) {
+        if (isCancelled(latest)) {
             return command.fail("the restore was cancelled");
         }
-        if (isHandled(last, request) && isServing(last)) {
-            // Withdrawn, so that a future data loss does not restore this backup again
-            RestoreCommand.withdraw(ensembles, last, Requests.RESTORE);
-            command.out().println("done: " + last.id() + " serves the data of " + source);
+        if (isHandled(latest, request) && isServing(latest)) {
+            // Withdraw the request, so that a future data loss does not restore this backup again
+            RestoreCommand.withdraw(ensembles, latest, Requests.RESTORE);
+            command.out().println("done: " + latest.id() + " serves the data of " + source);
             return 0;
         }
-        if (isHandled(last, request) && isLost(last)) {
+        if (isHandled(latest, request) && isDataLost(latest)) {
             return command.fail(
                     "the ensemble is still without its data; if the CRD is older than the daemon, upgrade it (k8s/base/crd.yaml): "
-                            + line(last));
+                            + progressLine(latest));
         }
-        return reportUnfinished(last, isAtRest(last));
+        return reportUnfinished(latest, isIdle(latest));
     }
 
-    int rollBack(EnsembleResource ensemble, Backup backup, boolean yes) {
+    int rollBack(EnsembleResource ensemble, Backup backup, boolean confirmed) {
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireHealth(ensemble);
         String time = SafeText.of(backup.time());
@@ -133,7 +135,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .println("  4. Start the servers. Everything written after " + time
                         + " is gone, and every client session expires.");
         command.out().println("Stop the applications first: what they write during step 1 may be in neither backup.");
-        if (!yes) {
+        if (!confirmed) {
             command.out().println("Nothing was changed. To roll back: " + rollbackCommand(ensemble, time) + " --yes");
             return 0;
         }
@@ -149,51 +151,57 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 + ensemble.id();
     }
 
-    private int awaitRollback(EnsembleResource requested, String request) {
-        Predicate<EnsembleResource> isAcknowledged = now ->
-                isHandled(now, Optional.of(request)) || rollback(now, request).isPresent();
-        Predicate<EnsembleResource> isFinished = now -> rollback(now, request)
+    private int awaitRollback(EnsembleResource annotatedEnsemble, String request) {
+        Predicate<EnsembleResource> isAcknowledged = current -> isHandled(current, Optional.of(request))
+                || findRollback(current, request).isPresent();
+        Predicate<EnsembleResource> isFinished = current -> findRollback(current, request)
                 .map(rollback -> rollback.failure() != null
                         || (rollback.inProgress()
-                                ? now.status().isTrue("Stalled")
-                                        && Summary.of(now).gate().equals(Optional.of(Gate.RESTORE))
-                                : isServing(now) || isAtRest(now)))
-                .orElseGet(() ->
-                        isAcknowledged.test(now) || !now.requests().restore().equals(Optional.of(request)));
-        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
-                .until(requested, isFinished, now -> isAcknowledged.test(now) ? line(now) : "waiting for the daemon");
-        Optional<RollbackStatus> rollback = rollback(last, request);
-        if (isFinished.test(last)
+                                ? current.status().isTrue("Stalled")
+                                        && Summary.of(current).gate().equals(Optional.of(Gate.RESTORE))
+                                : isServing(current) || isIdle(current)))
+                .orElseGet(() -> isAcknowledged.test(current)
+                        || !current.requests().restore().equals(Optional.of(request)));
+        EnsembleResource latest = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
+                .pollUntil(
+                        annotatedEnsemble,
+                        isFinished,
+                        current -> isAcknowledged.test(current) ? progressLine(current) : "waiting for the daemon");
+        Optional<RollbackStatus> rollback = findRollback(latest, request);
+        if (isFinished.test(latest)
                 && rollback.filter(RollbackStatus::inProgress).isEmpty()
-                && last.requests().restore().equals(Optional.of(request))) {
-            RestoreCommand.withdraw(ensembles, last, Requests.RESTORE);
+                && latest.requests().restore().equals(Optional.of(request))) {
+            RestoreCommand.withdraw(ensembles, latest, Requests.RESTORE);
         }
-        if (isFinished.test(last)
-                && rollback.filter(each -> each.failure() == null).isEmpty()) {
+        if (isFinished.test(latest)
+                && rollback.filter(status -> status.failure() == null).isEmpty()) {
             return command.fail("not rolled back, and no data was changed: "
-                    + rollback.map(each -> SafeText.of(each.failure()))
+                    + rollback.map(status -> SafeText.of(status.failure()))
                             .orElse(
-                                    isAcknowledged.test(last)
+                                    isAcknowledged.test(latest)
                                             ? "the daemon or the CRD is older than this command: upgrade both (k8s/base/crd.yaml)"
                                             : "the request was withdrawn or replaced"));
         }
         rollback.map(RollbackStatus::undo)
-                .ifPresent(undo -> command.out().println("To undo it: " + rollbackCommand(last, SafeText.of(undo))));
-        if (isFinished.test(last)
+                .ifPresent(undo -> command.out().println("To undo it: " + rollbackCommand(latest, SafeText.of(undo))));
+        if (isFinished.test(latest)
                 && !rollback.orElseThrow().inProgress()
-                && last.status().isTrue("Available")) {
-            command.out().println("done: " + last.id() + " serves the data of the backup");
+                && latest.status().isTrue("Available")) {
+            command.out().println("done: " + latest.id() + " serves the data of the backup");
             return 0;
         }
-        return reportUnfinished(last, isFinished.test(last));
+        return reportUnfinished(latest, isFinished.test(latest));
     }
 
-    private static Optional<RollbackStatus> rollback(EnsembleResource ensemble, String request) {
+    private static Optional<RollbackStatus> findRollback(EnsembleResource ensemble, String request) {
         return Optional.ofNullable(ensemble.status().memory().rollback())
                 .filter(rollback -> request.equals(rollback.request()));
     }
 
-    /** Requests the cancellation and waits for the result, because only the daemon knows whether it came in time. */
+    /**
+     * Requests the cancellation and waits for the result, because only the daemon knows whether the request arrived in
+     * time.
+     */
     int cancel(EnsembleResource ensemble) {
         Optional<String> request =
                 Optional.of(new RolloutRequests(ensembles, Clock.systemUTC()).cancelRestore(ensemble));
@@ -201,44 +209,44 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         if (waiting.requestOnly) {
             return 0;
         }
-        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
-                .until(
+        EnsembleResource latest = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
+                .pollUntil(
                         ensembles.get(ensemble.id().name()),
-                        now -> !now.status().memory().canCancel(),
-                        now -> "waiting for the daemon");
-        Memory memory = last.status().memory();
-        if (isHandled(last, request)
+                        current -> !current.status().memory().canCancel(),
+                        current -> "waiting for the daemon");
+        Memory memory = latest.status().memory();
+        if (isHandled(latest, request)
                 || (memory.desiredDataSource().isEmpty()
                         && ensemble.requests()
                                 .restore()
-                                .flatMap(original -> rollback(last, original))
+                                .flatMap(original -> findRollback(latest, original))
                                 .map(RollbackStatus::failure)
                                 .isPresent())) {
             command.out()
-                    .println("cancelled: the volumes of " + last.id()
+                    .println("cancelled: the volumes of " + latest.id()
                             + " are unchanged, and stopped servers start again");
             return 0;
         }
         if (memory.canCancel()) {
-            return reportUnfinished(last, false);
+            return reportUnfinished(latest, false);
         }
         if (memory.restoreSource().isEmpty()
-                && !isHandled(last, ensemble.requests().restore())
+                && !isHandled(latest, ensemble.requests().restore())
                 && !ensemble.status().memory().canCancel()) {
-            command.out().println("withdrawn: the daemon has not begun the restore of " + last.id());
+            command.out().println("withdrawn: the daemon has not begun the restore of " + latest.id());
             return 0;
         }
-        return command.fail(RolloutRequests.tooLate(last));
+        return command.fail(RolloutRequests.tooLate(latest));
     }
 
-    private int reportUnfinished(EnsembleResource last, boolean actionRequired) {
+    private int reportUnfinished(EnsembleResource latest, boolean actionRequired) {
         int code = command.fail(
                 (actionRequired ? "" : "not done within " + waiting.timeout.toSeconds() + " s; it continues: ")
-                        + line(last));
+                        + progressLine(latest));
         return actionRequired ? ACTION_REQUIRED : code;
     }
 
-    private static boolean isLost(EnsembleResource ensemble) {
+    private static boolean isDataLost(EnsembleResource ensemble) {
         return Summary.of(ensemble).gate().equals(Optional.of(Gate.DATA_LOST));
     }
 
@@ -253,7 +261,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .equals(request);
     }
 
-    /** Whether the restored data is being served, even if a change still waits for a window or for the user. */
+    /** Whether the restored data is being served, even if a change is still waiting for a window or for the user. */
     private static boolean isServing(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         return Summary.of(ensemble).state().isDone()
@@ -262,12 +270,12 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                         && status.sanityTested() != null);
     }
 
-    private static boolean isAtRest(EnsembleResource ensemble) {
+    private static boolean isIdle(EnsembleResource ensemble) {
         State state = Summary.of(ensemble).state();
         return state.isDone() || state == State.STALLED || state == State.HELD;
     }
 
-    private static String line(EnsembleResource ensemble) {
+    private static String progressLine(EnsembleResource ensemble) {
         Summary summary = Summary.of(ensemble);
         return summary.title() + ": " + summary.reason();
     }

@@ -50,33 +50,34 @@ public final class GetCommand extends TargetCommand {
 
     @Override
     int run(Ensembles ensembles) {
-        List<EnsembleResource> found = chosen.in(ensembles);
-        lines(found).forEach(out()::println);
+        List<EnsembleResource> resources = chosen.findIn(ensembles);
+        formatLines(resources).forEach(out()::println);
         return 0;
     }
 
-    private List<String> lines(List<EnsembleResource> found) {
+    private List<String> formatLines(List<EnsembleResource> resources) {
         return switch (format) {
             case table, wide ->
                 EnsembleTable.of(
-                        found,
+                        resources,
                         format == Format.wide,
                         Paint.ofEnvironment(),
                         Clock.systemUTC().instant());
             case name ->
-                found.stream()
-                        .map(each ->
-                                "zookeeperensemble.ensembled.dev/" + each.id().name())
+                resources.stream()
+                        .map(ensemble -> "zookeeperensemble.ensembled.dev/"
+                                + ensemble.id().name())
                         .toList();
-            case json -> List.of(Documents.json(tree(found)));
-            case yaml -> List.of(Documents.yaml(tree(found)));
+            case json -> List.of(Documents.json(toJsonTree(resources)));
+            case yaml -> List.of(Documents.yaml(toJsonTree(resources)));
         };
     }
 
     /** Like kubectl, returns a single resource if one name was given, and a list otherwise. */
-    private com.fasterxml.jackson.databind.JsonNode tree(List<EnsembleResource> found) {
-        return chosen.isOne()
-                ? found.get(0).resource()
-                : Documents.list(found.stream().map(EnsembleResource::resource).toList());
+    private com.fasterxml.jackson.databind.JsonNode toJsonTree(List<EnsembleResource> resources) {
+        return chosen.isSingleName()
+                ? resources.get(0).resource()
+                : Documents.list(
+                        resources.stream().map(EnsembleResource::resource).toList());
     }
 }

@@ -39,20 +39,24 @@ public final class HistoryCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        List<RecordedCommit> all = ensembles.history(ensemble).commits();
-        List<RecordedCommit> newest = all.subList(Math.max(0, all.size() - Math.max(0, limit)), all.size());
+        List<RecordedCommit> allCommits = ensembles.history(ensemble).commits();
+        List<RecordedCommit> recentCommits =
+                allCommits.subList(Math.max(0, allCommits.size() - Math.max(0, limit)), allCommits.size());
         if (output.isJson()) {
-            out().println(json(newest));
-        } else if (newest.isEmpty()) {
+            out().println(toJson(recentCommits));
+        } else if (recentCommits.isEmpty()) {
             out().println("no history of " + ensemble.id() + " yet: it begins with the next step");
         } else {
-            HistoryLines.of(newest, Paint.ofEnvironment(), Clock.systemUTC().instant())
+            HistoryLines.of(
+                            recentCommits,
+                            Paint.ofEnvironment(),
+                            Clock.systemUTC().instant())
                     .forEach(out()::println);
         }
         return 0;
     }
 
-    private static String json(List<RecordedCommit> commits) {
+    private static String toJson(List<RecordedCommit> commits) {
         try {
             return Documents.json(new ObjectMapper().readTree(HistoryText.of(new History(commits))));
         } catch (JsonProcessingException e) {

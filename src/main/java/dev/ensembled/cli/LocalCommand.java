@@ -56,10 +56,10 @@ public final class LocalCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
         try {
-            Optional<String> repository = ownRepository();
-            LocalDirectory directory =
-                    LocalDirectory.prepare(dir, repository.isPresent() ? Optional.empty() : Optional.of(sample()));
-            Map<String, String> settings = new HashMap<>(directory.settings(freePort()));
+            Optional<String> repository = userRepository();
+            LocalDirectory directory = LocalDirectory.prepare(
+                    dir, repository.isPresent() ? Optional.empty() : Optional.of(sampleDirectory()));
+            Map<String, String> settings = new HashMap<>(directory.settings(findFreePort()));
             repository.ifPresent(url -> {
                 settings.remove("ensembled.git.uri");
                 if (!url.startsWith("file:")) {
@@ -70,14 +70,14 @@ public final class LocalCommand implements Callable<Integer> {
             register(new UserDaemons.Entry(
                     directory.dir(),
                     repository.map(Redaction::text).orElseGet(() -> settings.get("ensembled.git.uri"))));
-            return DaemonRun.untilExit(err);
+            return DaemonRun.runUntilExit(err);
         } catch (LocalDirectory.UnusableException e) {
             err.println(Program.name() + ": " + SafeText.of(e.getMessage()));
             return ExitCode.USAGE;
         }
     }
 
-    private static Optional<String> ownRepository() {
+    private static Optional<String> userRepository() {
         return Optional.ofNullable(System.getenv("ENSEMBLED_GIT_URI")).filter(url -> !url.isBlank());
     }
 
@@ -95,11 +95,11 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     /** The launcher sets {@code ensembled.home} to the project directory. */
-    private static Path sample() {
+    private static Path sampleDirectory() {
         return Path.of(System.getProperty("ensembled.home", ".")).resolve("config-repo-sample");
     }
 
-    private int freePort() {
+    private int findFreePort() {
         return IntStream.range(port, port + PORTS_TO_TRY)
                 .filter(LocalCommand::isFree)
                 .findFirst()

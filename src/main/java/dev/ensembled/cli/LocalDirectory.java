@@ -21,25 +21,25 @@ public record LocalDirectory(Path dir) {
     }
 
     /**
-     * Creates the directory and, if requested, its configuration repository, unless they exist.
+     * Creates the directory if it does not exist. If a sample is given, also creates the configuration repository.
      *
      * @param sample the files for the repository's first commit; empty if the daemon follows a different repository
      * @throws UnusableException if the directory is not writable, or another daemon uses it
      */
     static LocalDirectory prepare(Path dir, Optional<Path> sample) {
-        Path absolute = dir.toAbsolutePath().normalize();
+        Path absoluteDir = dir.toAbsolutePath().normalize();
         try {
-            Files.createDirectories(absolute);
-            LocalPlatform.requireFree(absolute);
+            Files.createDirectories(absoluteDir);
+            LocalPlatform.requireFree(absoluteDir);
             if (sample.isPresent()) {
-                SampleRepository.create(absolute.resolve("config.git"), sample.get());
+                SampleRepository.create(absoluteDir.resolve("config.git"), sample.get());
             }
-            return new LocalDirectory(absolute);
+            return new LocalDirectory(absoluteDir);
         } catch (IllegalStateException e) {
             throw new UnusableException(e.getMessage(), e);
         } catch (IOException e) {
             throw new UnusableException(
-                    "cannot use directory " + absolute + ": " + e.getMessage() + "; choose another with --dir", e);
+                    "cannot use directory " + absoluteDir + ": " + e.getMessage() + "; choose another with --dir", e);
         }
     }
 

@@ -31,17 +31,19 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
 
     private final Set<String> kustomizations = new HashSet<>();
     private final Set<Path> roots = new HashSet<>();
-    private int entries;
+    private int visitedFileCount;
 
     private LocalPatches() {}
 
-    /** Returns the patches found around these files, by path. All paths are real paths. */
-    static Map<Path, Patches.Use> around(Collection<Path> files) {
+    /**
+     * Returns the patches of all kustomizations that may refer to these files, keyed by path. All paths are real paths.
+     */
+    static Map<Path, Patches.Use> findFor(Collection<Path> files) {
         LocalPatches search = new LocalPatches();
-        Set<Path> seen = new HashSet<>();
+        Set<Path> visitedDirectories = new HashSet<>();
         for (Path file : files) {
             Path directory = file.getParent();
-            while (directory != null && seen.add(directory)) {
+            while (directory != null && visitedDirectories.add(directory)) {
                 search.kustomizations.addAll(SpecFileName.kustomizationsIn(directory.toString()));
                 if (WorkingTree.isRoot(directory)) {
                     search.walk(directory);
@@ -51,8 +53,8 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
             }
         }
         Map<Path, Patches.Use> patches = new HashMap<>();
-        Patches.in(search.kustomizations, LocalPatches::text)
-                .forEach((name, use) -> file(name).ifPresent(path -> patches.put(path, use)));
+        Patches.in(search.kustomizations, LocalPatches::readText)
+                .forEach((name, use) -> findFile(name).ifPresent(path -> patches.put(path, use)));
         return patches;
     }
 
@@ -66,7 +68,7 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
     }
 
     /** A kustomization may contain arbitrary text where a path is expected. */
-    private static Optional<Path> file(String name) {
+    private static Optional<Path> findFile(String name) {
         try {
             return Optional.of(Path.of(name)).filter(Path::isAbsolute).filter(Files::isRegularFile);
         } catch (InvalidPathException e) {
@@ -74,9 +76,9 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
         }
     }
 
-    private static String text(String name) {
+    private static String readText(String name) {
         try {
-            Optional<Path> file = file(name);
+            Optional<Path> file = findFile(name);
             return file.isPresent() && Files.size(file.get()) <= YamlText.MAX_BYTES
                     ? SourceFile.of(name, Files.readAllBytes(file.get())).text()
                     : "";
@@ -88,9 +90,9 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
 
     @Override
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-        boolean skipped = !roots.contains(directory)
+        boolean shouldSkip = !roots.contains(directory)
                 && (SpecFileName.isHidden(directory.getFileName().toString()) || WorkingTree.isRoot(directory));
-        return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+        return shouldSkip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
     }
 
     @Override
@@ -98,7 +100,7 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
         if (SpecFileName.isKustomization(file.getFileName().toString())) {
             kustomizations.add(file.toString());
         }
-        return ++entries < MAX_ENTRIES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+        return ++visitedFileCount < MAX_ENTRIES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
     }
 
     @Override

@@ -27,8 +27,8 @@ public final class PauseCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        String paused = new RolloutRequests(ensembles, Clock.systemUTC()).pause(ensemble, reason);
-        out().println(paused + "; to resume: " + Program.name() + " resume " + ensembles.arguments(ensemble.id()));
+        String message = new RolloutRequests(ensembles, Clock.systemUTC()).pause(ensemble, reason);
+        out().println(message + "; to resume: " + Program.name() + " resume " + ensembles.arguments(ensemble.id()));
         return 0;
     }
 }

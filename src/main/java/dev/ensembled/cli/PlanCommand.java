@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Asks the daemon what would happen if the files of a working tree were pushed. Changes nothing. */
+/** Asks the daemon what would happen if the files of a working tree were pushed. The command is read-only. */
 @Command(
         name = "plan",
         mixinStandardHelpOptions = true,

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 /**
  * Selects the files of a working tree that the daemon needs for a plan.
  *
- * <p>If only spec files are named, only they are sent. If a directory, a deleted file or a file that the daemon ignores
- * is named, the whole working tree is sent, since only the whole tree shows which ensembles are no longer defined
- * anywhere. The same applies to a patch, which the daemon recognizes by its kustomization.
+ * <p>If the arguments are all spec files, only those files are sent. If they include a directory, a deleted file or a
+ * file that the daemon ignores, the whole working tree is sent, since only the whole tree shows which ensembles are no
+ * longer defined anywhere. The same applies to a patch, which the daemon recognizes by its kustomization.
  */
 final class PlannedFiles {
     /** Above this size, files without ensembles are sent without their content. The margin allows for JSON escaping. */
@@ -33,17 +33,17 @@ final class PlannedFiles {
     private final WorkingTree tree;
 
     /** The repository paths to which the plan is limited. */
-    private final List<String> named = new ArrayList<>();
+    private final List<String> selectedPaths = new ArrayList<>();
 
-    private final SpecFiles read = new SpecFiles(true);
+    private final SpecFiles specFiles = new SpecFiles(true);
     private final List<String> notes = new ArrayList<>();
-    private final boolean complete;
-    private final boolean everything;
+    private final boolean sendsWholeTree;
+    private final boolean showsWholePlan;
 
     /**
      * Whether the repository may have files that are not visible here, so that a missing file does not imply a removal.
      */
-    private final boolean partial;
+    private final boolean mayMissFiles;
 
     /**
      * Reads the files.
@@ -53,63 +53,64 @@ final class PlannedFiles {
      */
     PlannedFiles(List<Path> paths) throws IOException {
         Path start = paths.isEmpty() ? Path.of("") : paths.get(0);
-        tree = WorkingTree.around(start)
+        tree = WorkingTree.findEnclosing(start)
                 .orElseThrow(() -> new TargetException(
                         start.toAbsolutePath() + " is not in a Git working tree, from which files get their paths:"
                                 + " run the command in a clone of the repository",
                         null));
         boolean onlySpecFiles = !paths.isEmpty();
-        boolean limited = true;
+        boolean canLimitPlan = true;
         for (Path path : paths) {
-            String name = nameOf(path);
-            named.add(name);
-            Optional<String> ignored = Files.isRegularFile(path) && !SpecFileName.isKustomization(name)
+            String name = repositoryPath(path);
+            selectedPaths.add(name);
+            Optional<String> ignoreReason = Files.isRegularFile(path) && !SpecFileName.isKustomization(name)
                     ? SpecFileName.objection(name.substring(name.lastIndexOf('/') + 1))
                     : Optional.empty();
-            ignored.ifPresent(reason -> read.warnIgnored(Path.of(name), reason));
-            onlySpecFiles &= Files.isRegularFile(path) && ignored.isEmpty();
-            limited &= ignored.isEmpty();
+            ignoreReason.ifPresent(reason -> specFiles.warnIgnored(Path.of(name), reason));
+            onlySpecFiles &= Files.isRegularFile(path) && ignoreReason.isEmpty();
+            canLimitPlan &= ignoreReason.isEmpty();
         }
-        boolean kustomized = addPatches();
-        complete = !onlySpecFiles || kustomized;
-        everything = !limited || named.isEmpty() || named.contains("");
-        if (complete) {
-            read.add(tree.root(), Path.of(""));
+        boolean involvesPatches = addPatches();
+        sendsWholeTree = !onlySpecFiles || involvesPatches;
+        showsWholePlan = !canLimitPlan || selectedPaths.isEmpty() || selectedPaths.contains("");
+        if (sendsWholeTree) {
+            specFiles.add(tree.root(), Path.of(""));
         } else {
-            for (int index = 0; index < named.size(); index++) {
-                read.add(paths.get(index), Path.of(named.get(index)));
+            for (int index = 0; index < selectedPaths.size(); index++) {
+                specFiles.add(paths.get(index), Path.of(selectedPaths.get(index)));
             }
         }
-        boolean sparse = complete && tree.isSparse();
-        partial = sparse || read.isIncomplete();
-        if (partial) {
+        boolean sparse = sendsWholeTree && tree.isSparse();
+        mayMissFiles = sparse || specFiles.isIncomplete();
+        if (mayMissFiles) {
             notes.add("ensembles that no file defines any more are not part of the plan, because "
                     + (sparse ? "this is a sparse checkout" : "a directory cannot be read"));
         }
     }
 
-    /** Adds the patches of the named kustomizations to the plan, and returns whether the plan involves any patch. */
+    /** Adds the patches of the selected kustomizations to the plan, and returns whether the plan involves any patch. */
     private boolean addPatches() {
-        Set<Path> namedPaths = named.stream().map(tree.root()::resolve).collect(Collectors.toSet());
-        Map<Path, Patches.Use> patches = LocalPatches.around(
-                namedPaths.stream().filter(path -> !path.equals(tree.root())).toList());
-        List<String> affected = patches.keySet().stream()
+        Set<Path> absolutePaths =
+                selectedPaths.stream().map(tree.root()::resolve).collect(Collectors.toSet());
+        Map<Path, Patches.Use> patches = LocalPatches.findFor(
+                absolutePaths.stream().filter(path -> !path.equals(tree.root())).toList());
+        List<String> affectedPatches = patches.keySet().stream()
                 .filter(patch -> patch.startsWith(tree.root()))
-                .filter(patch -> namedPaths.contains(patch)
-                        || namedPaths.stream()
+                .filter(patch -> absolutePaths.contains(patch)
+                        || absolutePaths.stream()
                                 .anyMatch(Path.of(patches.get(patch).kustomization())::startsWith))
                 .map(tree::pathOf)
                 .toList();
-        named.addAll(affected);
-        return !affected.isEmpty();
+        selectedPaths.addAll(affectedPatches);
+        return !affectedPatches.isEmpty();
     }
 
-    private String nameOf(Path path) throws IOException {
-        Path real = WorkingTree.real(path);
-        if (!real.startsWith(tree.root())) {
-            throw new TargetException(real + " is not in the Git working tree " + tree.root(), null);
+    private String repositoryPath(Path path) throws IOException {
+        Path resolvedPath = WorkingTree.realPath(path);
+        if (!resolvedPath.startsWith(tree.root())) {
+            throw new TargetException(resolvedPath + " is not in the Git working tree " + tree.root(), null);
         }
-        return tree.pathOf(real);
+        return tree.pathOf(resolvedPath);
     }
 
     /**
@@ -119,11 +120,11 @@ final class PlannedFiles {
      * @throws TargetException if the daemon would reject the whole commit
      */
     PlanRequest request(String source) {
-        List<SourceFile> all = read.all();
-        List<SourceFile> sent = all;
-        if (all.stream().mapToLong(file -> file.text().length()).sum() > MAX_CHARACTERS) {
-            sent = all.stream().map(SourceFile::withoutOtherKinds).toList();
-            List<SourceFile> specs = all.stream()
+        List<SourceFile> allFiles = specFiles.toList();
+        List<SourceFile> filesToSend = allFiles;
+        if (allFiles.stream().mapToLong(file -> file.text().length()).sum() > MAX_CHARACTERS) {
+            filesToSend = allFiles.stream().map(SourceFile::withoutOtherKinds).toList();
+            List<SourceFile> specs = allFiles.stream()
                     .filter(file -> SpecFileName.objection(file.path()).isEmpty())
                     .toList();
             CommitSize size = new CommitSize(
@@ -138,41 +139,41 @@ final class PlannedFiles {
             size.condition().ifPresent(condition -> notes.add(condition.message()));
         }
         return new PlanRequest(
-                sent.stream()
+                filesToSend.stream()
                         .map(file -> PlanRequest.File.of(file, file.path()))
                         .toList(),
-                complete && !partial,
+                sendsWholeTree && !mayMissFiles,
                 source);
     }
 
     /**
-     * Limits the plan to the named paths, and adds the warnings about files that the daemon ignores.
+     * Limits the plan to the selected paths, and adds the warnings about files that the daemon ignores.
      *
      * @throws TargetException if a path does not exist, and no known ensemble was defined there
      */
     CommitPlan filter(CommitPlan plan) {
-        for (String name : named) {
-            if (!partial
+        for (String name : selectedPaths) {
+            if (!mayMissFiles
                     && Files.notExists(tree.root().resolve(name))
-                    && plan.ensembles().stream().noneMatch(each -> wasIn(name, each))) {
+                    && plan.ensembles().stream().noneMatch(ensemble -> isDefinedUnder(name, ensemble))) {
                 throw new TargetException(
                         name + " does not exist, and no ensemble was defined there: check the path", null);
             }
         }
-        CommitPlan filtered = everything || !complete
+        CommitPlan filteredPlan = showsWholePlan || !sendsWholeTree
                 ? plan
-                : plan.about(file -> named.stream().anyMatch(name -> isIn(name, file)));
-        read.notes().forEach(note -> notes.add(note.toString()));
-        return filtered.with(notes);
+                : plan.about(file -> selectedPaths.stream().anyMatch(name -> isUnder(name, file)));
+        specFiles.notes().forEach(note -> notes.add(note.toString()));
+        return filteredPlan.with(notes);
     }
 
-    private static boolean wasIn(String name, EnsemblePlan plan) {
-        return isIn(name, String.valueOf(plan.file()))
+    private static boolean isDefinedUnder(String name, EnsemblePlan plan) {
+        return isUnder(name, String.valueOf(plan.file()))
                 || (plan.relocation() != null
-                        && isIn(name, String.valueOf(plan.relocation().file())));
+                        && isUnder(name, String.valueOf(plan.relocation().file())));
     }
 
-    private static boolean isIn(String name, String file) {
+    private static boolean isUnder(String name, String file) {
         return file.equals(name) || file.startsWith(name + "/");
     }
 }

@@ -69,20 +69,20 @@ final class PolicyOptions {
 
     Policy policy() {
         return new Policy(
-                names(namespaces),
+                normalizeNames(namespaces),
                 Optional.empty(),
                 podSecurity,
                 jvmOptions,
-                names(serviceAccounts),
-                names(secrets),
+                normalizeNames(serviceAccounts),
+                normalizeNames(secrets),
                 exposure);
     }
 
     /** An empty environment variable yields an empty set. */
-    private static Set<String> names(Set<String> given) {
-        return given == null
+    private static Set<String> normalizeNames(Set<String> rawNames) {
+        return rawNames == null
                 ? Set.of()
-                : given.stream()
+                : rawNames.stream()
                         .map(String::strip)
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet());

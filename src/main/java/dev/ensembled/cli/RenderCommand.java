@@ -80,13 +80,13 @@ public final class RenderCommand implements Callable<Integer> {
 
     private void print(List<ParsedCommit.Found> ensembles) {
         PrintWriter out = command.commandLine().getOut();
-        List<ParsedCommit.Found> sorted = new ArrayList<>(ensembles);
-        sorted.sort(Comparator.comparing(ParsedCommit.Found::id));
-        for (ParsedCommit.Found found : sorted) {
-            Desired desired = Desired.of(found.id(), found.resource().getSpec(), 1)
+        List<ParsedCommit.Found> sortedEnsembles = new ArrayList<>(ensembles);
+        sortedEnsembles.sort(Comparator.comparing(ParsedCommit.Found::id));
+        for (ParsedCommit.Found ensemble : sortedEnsembles) {
+            Desired desired = Desired.of(ensemble.id(), ensemble.resource().getSpec(), 1)
                     .with(Objects.requireNonNullElse(
-                            found.resource().getMetadata().getLabels(), Map.of()));
-            print(CanonicalJson.tree(secret(new ObjectNames(found.id()))), out);
+                            ensemble.resource().getMetadata().getLabels(), Map.of()));
+            print(CanonicalJson.tree(secret(new ObjectNames(ensemble.id()))), out);
             Manifests.trees(desired).forEach(object -> print(object, out));
         }
     }

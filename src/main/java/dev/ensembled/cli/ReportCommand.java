@@ -70,13 +70,13 @@ public final class ReportCommand extends TargetCommand {
         Path archive = file == null ? Path.of("ensembled-report-" + TIME.format(Instant.now()) + ".zip") : file;
         Report report = new Report();
         report.text("versions.txt", ReportCommand::versions);
-        try (DiagnosticsCollector surroundings = target.surroundings(daemonNamespace)) {
-            surroundings.addDaemon(report);
-            for (EnsembleResource ensemble : chosen(ensembles, report)) {
+        try (DiagnosticsCollector collector = target.surroundings(daemonNamespace)) {
+            collector.addDaemon(report);
+            for (EnsembleResource ensemble : selectEnsembles(ensembles, report)) {
                 String directory = "ensembles/" + ensemble.id() + "/";
                 report.object(directory + "resource.yaml", ensemble::resource);
                 report.text(directory + "history.json", () -> HistoryText.of(ensembles.history(ensemble)));
-                surroundings.addEnsemble(report, ensemble, directory);
+                collector.addEnsemble(report, ensemble, directory);
             }
         }
         try {
@@ -91,14 +91,14 @@ public final class ReportCommand extends TargetCommand {
     }
 
     /** Returns an empty list on failure, because a report with only the daemon's log is still useful. */
-    private List<EnsembleResource> chosen(Ensembles ensembles, Report report) {
+    private List<EnsembleResource> selectEnsembles(Ensembles ensembles, Report report) {
         try {
-            List<EnsembleResource> found = chosen.in(ensembles);
-            if (found.isEmpty()) {
+            List<EnsembleResource> resources = chosen.findIn(ensembles);
+            if (resources.isEmpty()) {
                 throw new TargetException(
                         "no ensembles found: choose a namespace with -n, or all of them with -A", null);
             }
-            return found;
+            return resources;
         } catch (TargetException e) {
             report.text("ensembles", () -> {
                 throw e;
@@ -125,17 +125,17 @@ public final class ReportCommand extends TargetCommand {
     private void print(Report report, Path archive) {
         Map<String, int[]> directories = new TreeMap<>();
         report.sizes().forEach((name, size) -> {
-            int[] sums = directories.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), key -> new int[2]);
-            sums[0]++;
-            sums[1] += size;
+            int[] totals = directories.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), key -> new int[2]);
+            totals[0]++;
+            totals[1] += size;
         });
         out().println("wrote " + archive + ":");
-        directories.forEach((name, sums) -> out().println("  %-40s %3d files, %d KiB"
-                .formatted(name.isEmpty() ? "(versions)" : name, sums[0], (sums[1] + 1023) / 1024)));
-        Map<String, String> unread = report.unread();
-        if (!unread.isEmpty()) {
+        directories.forEach((name, totals) -> out().println("  %-40s %3d files, %d KiB"
+                .formatted(name.isEmpty() ? "(versions)" : name, totals[0], (totals[1] + 1023) / 1024)));
+        Map<String, String> failures = report.unread();
+        if (!failures.isEmpty()) {
             out().println("not read, see not-read.txt in it:");
-            unread.forEach((name, reason) -> out().println("  " + name + ": " + SafeText.of(reason)));
+            failures.forEach((name, reason) -> out().println("  " + name + ": " + SafeText.of(reason)));
         }
         out().println(
                         "Likely secrets were redacted. The archive contains names and addresses: review it before you send it.");

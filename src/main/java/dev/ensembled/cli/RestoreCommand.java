@@ -140,30 +140,32 @@ public final class RestoreCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        invalidArguments(ensemble).ifPresent(message -> {
+        findArgumentError(ensemble).ifPresent(message -> {
             throw new ParameterException(command.commandLine(), message);
         });
-        FullRestore full = new FullRestore(this, ensembles, waiting);
+        FullRestore fullRestore = new FullRestore(this, ensembles, waiting);
         if (cancel) {
-            return full.cancel(ensemble);
+            return fullRestore.cancel(ensemble);
         }
         RolloutRequests.requireRunning(ensemble);
         if (survivor != null) {
-            return full.recover(ensemble, survivor);
+            return fullRestore.recover(ensemble, survivor);
         }
         Backup backup = ensemble.backup(backupTime);
         if (rollbackTarget != null) {
-            // The plan printed this time, but retention may have deleted that backup since.
+            // The user copied this timestamp from the plan, but retention may have deleted the backup since then.
             if (yes && !backup.time().equals(Instant.parse(backupTime).toString())) {
                 return fail("no backup of " + ensemble.id() + " has the time " + backupTime
                         + ": omit --yes for a plan with the one before it");
             }
-            return full.rollBack(ensemble, backup, yes);
+            return fullRestore.rollBack(ensemble, backup, yes);
         }
-        return path == null ? full.replaceLostData(ensemble, backup) : restoreSubtree(ensembles, ensemble, backup);
+        return path == null
+                ? fullRestore.replaceLostData(ensemble, backup)
+                : restoreSubtree(ensembles, ensemble, backup);
     }
 
-    private Optional<String> invalidArguments(EnsembleResource ensemble) {
+    private Optional<String> findArgumentError(EnsembleResource ensemble) {
         if (cancel) {
             return Optional.of("--cancel takes no --backup, --from-member, --path, --roll-back, --yes or --overwrite")
                     .filter(message -> survivor != null || hasBackupOptions());

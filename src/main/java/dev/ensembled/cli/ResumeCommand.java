@@ -20,8 +20,8 @@ import picocli.CommandLine.Command;
 public final class ResumeCommand extends NamedCommand {
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        boolean byRequest = ensemble.requests().paused().isPresent();
-        if (byRequest || !ensemble.pausedBySpec()) {
+        boolean pausedByRequest = ensemble.requests().paused().isPresent();
+        if (pausedByRequest || !ensemble.pausedBySpec()) {
             out().println(new RolloutRequests(ensembles, Clock.systemUTC()).resume(ensemble));
         }
         return ensemble.pausedBySpec()

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads spec files from disk by the same rules that the Git source applies to a commit: YAML files at any depth are
- * read, hidden files and directories are skipped, and links and submodules are not followed. Anything skipped that
- * looks like an ensemble produces a warning, since its author expects it to take effect.
+ * read, hidden files and directories are skipped, and links and submodules are not followed. A skipped file that looks
+ * like an ensemble spec produces a warning, since its author probably expects it to be applied.
  */
 final class SpecFiles {
     /** How much of an oversized file the Git source scans for a mention of an ensemble. */
@@ -38,7 +38,7 @@ final class SpecFiles {
 
     private final SortedMap<Path, SourceFile> files = new TreeMap<>();
     private final Set<Violation> notes = new LinkedHashSet<>();
-    private final boolean withHidden;
+    private final boolean includeHidden;
     private boolean incomplete;
 
     SpecFiles() {
@@ -48,25 +48,25 @@ final class SpecFiles {
     /**
      * Creates an empty reader.
      *
-     * @param withHidden whether to read hidden directories too, since the daemon may be configured to follow one
+     * @param includeHidden whether to read hidden directories too, since the daemon may be configured to follow one
      */
-    SpecFiles(boolean withHidden) {
-        this.withHidden = withHidden;
+    SpecFiles(boolean includeHidden) {
+        this.includeHidden = includeHidden;
     }
 
     /** Returns all files that were added, ordered by path; a file that was added twice appears once. */
-    List<SourceFile> all() {
+    List<SourceFile> toList() {
         return Collections.unmodifiableList(new ArrayList<>(files.values()));
     }
 
     /** Returns the files that are patches, by display path. */
     Map<String, Patches.Use> patches() {
         Map<String, Patches.Use> patches = new HashMap<>();
-        LocalPatches.around(files.keySet()).forEach((real, use) -> {
-            if (files.containsKey(real)) {
-                String displayPath = files.get(real).path();
+        LocalPatches.findFor(files.keySet()).forEach((resolvedPath, use) -> {
+            if (files.containsKey(resolvedPath)) {
+                String displayPath = files.get(resolvedPath).path();
                 Path kustomization = Path.of(displayPath)
-                        .resolveSibling(real.getParent().relativize(Path.of(use.kustomization())))
+                        .resolveSibling(resolvedPath.getParent().relativize(Path.of(use.kustomization())))
                         .normalize();
                 patches.put(displayPath, new Patches.Use(kustomization.toString(), use.targetsEnsembles()));
             }
@@ -80,21 +80,21 @@ final class SpecFiles {
     }
 
     /**
-     * Adds a file, or the spec files in a directory. The path itself is accepted whatever its name.
+     * Adds a file, or the spec files in a directory. The given path is accepted regardless of its name.
      *
      * @param displayPath the path to show in messages
      * @throws IOException if the path does not exist or cannot be read
      */
     void add(Path path, Path displayPath) throws IOException {
-        Path real = WorkingTree.real(path);
-        String name = String.valueOf(real.getFileName());
+        Path resolvedPath = WorkingTree.realPath(path);
+        String name = String.valueOf(resolvedPath.getFileName());
         if (Files.isDirectory(path)) {
-            boolean inTree = WorkingTree.around(path).isPresent();
-            Files.walkFileTree(path.toRealPath(), new Visitor(path.toRealPath(), displayPath, inTree));
+            boolean inWorkingTree = WorkingTree.findEnclosing(path).isPresent();
+            Files.walkFileTree(path.toRealPath(), new Visitor(path.toRealPath(), displayPath, inWorkingTree));
         } else if (Files.isSymbolicLink(path) && SpecFileName.isYaml(name)) {
-            files.putIfAbsent(real, linked(path, displayPath));
+            files.putIfAbsent(resolvedPath, rejectSymlink(path, displayPath));
         } else {
-            files.putIfAbsent(real, read(path, displayPath));
+            files.putIfAbsent(resolvedPath, read(path, displayPath));
             // Standard input and shell pipes appear as links.
             SpecFileName.objection(name)
                     .filter(reason -> !Files.isSymbolicLink(path))
@@ -113,7 +113,7 @@ final class SpecFiles {
     }
 
     private static SourceFile read(Path path, Path displayPath) throws IOException {
-        byte[] content = head(path, MAX_SCANNED_BYTES);
+        byte[] content = readHead(path, MAX_SCANNED_BYTES);
         return content.length > YamlText.MAX_BYTES
                 ? SourceFile.refused(
                         displayPath.toString(),
@@ -122,14 +122,14 @@ final class SpecFiles {
                 : SourceFile.of(displayPath.toString(), content);
     }
 
-    private static SourceFile linked(Path path, Path displayPath) throws IOException {
+    private static SourceFile rejectSymlink(Path path, Path displayPath) throws IOException {
         return SourceFile.refused(
                 displayPath.toString(),
                 "this is a symbolic link, which is not followed: replace it with the file",
-                Files.isRegularFile(path) ? head(path, MAX_SCANNED_BYTES) : new byte[0]);
+                Files.isRegularFile(path) ? readHead(path, MAX_SCANNED_BYTES) : new byte[0]);
     }
 
-    private static byte[] head(Path path, int bytes) throws IOException {
+    private static byte[] readHead(Path path, int bytes) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             return in.readNBytes(bytes);
         }
@@ -138,12 +138,12 @@ final class SpecFiles {
     private final class Visitor extends SimpleFileVisitor<Path> {
         private final Path root;
         private final Path displayRoot;
-        private final boolean inTree;
+        private final boolean inWorkingTree;
 
-        Visitor(Path root, Path displayRoot, boolean inTree) {
+        Visitor(Path root, Path displayRoot, boolean inWorkingTree) {
             this.root = root;
             this.displayRoot = displayRoot;
-            this.inTree = inTree;
+            this.inWorkingTree = inWorkingTree;
         }
 
         @Override
@@ -151,7 +151,7 @@ final class SpecFiles {
             if (directory.equals(root)) {
                 return FileVisitResult.CONTINUE;
             }
-            if (inTree && WorkingTree.isRoot(directory)) {
+            if (inWorkingTree && WorkingTree.isRoot(directory)) {
                 warnIgnored(
                         displayPath(directory),
                         "it is a submodule or another clone: put the specs into this repository");
@@ -160,7 +160,7 @@ final class SpecFiles {
             if (!SpecFileName.isHidden(directory.getFileName().toString())) {
                 return FileVisitResult.CONTINUE;
             }
-            if (withHidden) {
+            if (includeHidden) {
                 Files.walkFileTree(directory, new HiddenVisitor(this));
             }
             return FileVisitResult.SKIP_SUBTREE;
@@ -187,17 +187,19 @@ final class SpecFiles {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
             String name = file.getFileName().toString();
-            Optional<String> objection = SpecFileName.objection(name);
-            if (objection.isEmpty()) {
+            Optional<String> ignoreReason = SpecFileName.objection(name);
+            if (ignoreReason.isEmpty()) {
                 files.putIfAbsent(
                         file,
-                        attributes.isSymbolicLink() ? linked(file, displayPath(file)) : read(file, displayPath(file)));
+                        attributes.isSymbolicLink()
+                                ? rejectSymlink(file, displayPath(file))
+                                : read(file, displayPath(file)));
             } else if (attributes.isRegularFile() && SpecFileName.isKustomization(name)) {
                 files.putIfAbsent(file, read(file, displayPath(file)).asContext());
             } else if (attributes.isSymbolicLink() && !SpecFileName.isHidden(name) && hasSpecs(file)) {
                 warnIgnored(displayPath(file), "it is a symbolic link: put the specs into a directory at this path");
             } else if (attributes.isRegularFile() && SpecFileName.isMistaken(name) && looksLikeEnsemble(file)) {
-                warnIgnored(displayPath(file), objection.get());
+                warnIgnored(displayPath(file), ignoreReason.get());
             }
             return FileVisitResult.CONTINUE;
         }
@@ -210,14 +212,14 @@ final class SpecFiles {
             if (!Files.isDirectory(link) || !Files.isReadable(link)) {
                 return false;
             }
-            try (Stream<Path> inside = Files.list(link)) {
-                return inside.anyMatch(file -> SpecFileName.isYaml(file.toString()));
+            try (Stream<Path> children = Files.list(link)) {
+                return children.anyMatch(file -> SpecFileName.isYaml(file.toString()));
             }
         }
 
         private static boolean looksLikeEnsemble(Path file) throws IOException {
             return Files.isReadable(file)
-                    && SourceFile.refused(file.toString(), "", head(file, HEAD_BYTES))
+                    && SourceFile.refused(file.toString(), "", readHead(file, HEAD_BYTES))
                             .refusal()
                             .filter(SourceFile.Unreadable::ours)
                             .isPresent();
@@ -226,10 +228,10 @@ final class SpecFiles {
 
     /** Reads a hidden directory, without warnings, since it usually belongs to another tool. */
     private final class HiddenVisitor extends SimpleFileVisitor<Path> {
-        private final Visitor around;
+        private final Visitor parentVisitor;
 
-        HiddenVisitor(Visitor around) {
-            this.around = around;
+        HiddenVisitor(Visitor parentVisitor) {
+            this.parentVisitor = parentVisitor;
         }
 
         @Override
@@ -244,9 +246,10 @@ final class SpecFiles {
             String name = file.getFileName().toString();
             if ((SpecFileName.objection(name).isEmpty() || SpecFileName.isKustomization(name))
                     && Files.isReadable(file)) {
-                Path displayPath = around.displayPath(file);
-                SourceFile read = attributes.isSymbolicLink() ? linked(file, displayPath) : read(file, displayPath);
-                files.putIfAbsent(file, read.withoutOtherKinds());
+                Path displayPath = parentVisitor.displayPath(file);
+                SourceFile sourceFile =
+                        attributes.isSymbolicLink() ? rejectSymlink(file, displayPath) : read(file, displayPath);
+                files.putIfAbsent(file, sourceFile.withoutOtherKinds());
             }
             return FileVisitResult.CONTINUE;
         }

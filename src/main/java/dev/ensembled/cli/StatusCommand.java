@@ -55,15 +55,16 @@ public final class StatusCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        EnsembleResource last = wait ? await(ensembles, ensemble) : ensemble;
+        EnsembleResource latest = wait ? await(ensembles, ensemble) : ensemble;
         Optional<String> command =
-                GateCommand.of(last, ensembles.arguments(last.id())).map(text -> Program.name() + " " + text);
+                GateCommand.of(latest, ensembles.arguments(latest.id())).map(text -> Program.name() + " " + text);
         if (output.isJson()) {
-            out().println(Documents.json(StatusJson.of(last, command)));
+            out().println(Documents.json(StatusJson.of(latest, command)));
         } else {
-            StatusText.of(last, command, Paint.ofEnvironment(), clock.instant()).forEach(out()::println);
+            StatusText.of(latest, command, Paint.ofEnvironment(), clock.instant())
+                    .forEach(out()::println);
         }
-        return wait ? exitCode(last) : 0;
+        return wait ? exitCode(latest) : 0;
     }
 
     private int exitCode(EnsembleResource ensemble) {
@@ -78,15 +79,15 @@ public final class StatusCommand extends NamedCommand {
     }
 
     /** Polls until the ensemble is settled, user action is required, or the timeout expires. */
-    private EnsembleResource await(Ensembles ensembles, EnsembleResource first) {
+    private EnsembleResource await(Ensembles ensembles, EnsembleResource initial) {
         return new EnsemblePoller(ensembles, timeout, output.isJson() ? line -> {} : this::progress)
-                .until(
-                        first,
+                .pollUntil(
+                        initial,
                         ensemble -> isSettled(ensemble) || Summary.needsUserAction(ensemble),
-                        StatusCommand::line);
+                        StatusCommand::progressLine);
     }
 
-    private static String line(EnsembleResource ensemble) {
+    private static String progressLine(EnsembleResource ensemble) {
         Summary summary = Summary.of(ensemble);
         return summary.title() + ": " + summary.reason();
     }

@@ -28,7 +28,7 @@ abstract class TargetCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         try (Ensembles ensembles = open(target)) {
-            target.note().ifPresent(this::note);
+            target.note().ifPresent(this::printNote);
             return run(ensembles);
         } catch (TargetException e) {
             int code = fail(e.getMessage());
@@ -41,7 +41,9 @@ abstract class TargetCommand implements Callable<Integer> {
     /** The names of the ensembles that the options select. */
     final List<String> names() {
         try (Ensembles ensembles = open(target)) {
-            return ensembles.list().stream().map(each -> each.id().name()).toList();
+            return ensembles.list().stream()
+                    .map(ensemble -> ensemble.id().name())
+                    .toList();
         }
     }
 
@@ -66,7 +68,7 @@ abstract class TargetCommand implements Callable<Integer> {
         out().flush();
     }
 
-    private void note(String text) {
+    private void printNote(String text) {
         command.commandLine().getErr().println("note: " + SafeText.of(text));
     }
 

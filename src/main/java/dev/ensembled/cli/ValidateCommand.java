@@ -59,13 +59,13 @@ public final class ValidateCommand implements Callable<Integer> {
 
     private int report(FileArguments.Content content) {
         ParsedCommit parsed = content.parsed();
-        int number = content.files();
+        int fileCount = content.files();
         if (parsed.ensembles().isEmpty() && parsed.violations().isEmpty()) {
-            err().println("note: no ensemble found in " + number + (number == 1 ? " file" : " files")
+            err().println("note: no ensemble found in " + fileCount + (fileCount == 1 ? " file" : " files")
                     + "; check the path");
         }
         ViolationFormat.of(format, Version.number())
-                .print(parsed, number, command.commandLine().getOut());
+                .print(parsed, fileCount, command.commandLine().getOut());
         return parsed.violations().isEmpty() ? ExitCode.OK : VIOLATIONS;
     }
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 record WorkingTree(Path root) {
 
     /** Returns the working tree that contains a path, which need not exist; empty if there is none. */
-    static Optional<WorkingTree> around(Path path) throws IOException {
-        Path directory = real(path);
+    static Optional<WorkingTree> findEnclosing(Path path) throws IOException {
+        Path directory = realPath(path);
         while (directory != null) {
             if (isRoot(directory)) {
                 return Optional.of(new WorkingTree(directory));
@@ -32,16 +32,16 @@ record WorkingTree(Path root) {
     }
 
     /** Resolves the links in a path's directories. The last element may be a link, or may not exist. */
-    static Path real(Path path) throws IOException {
-        Path absolute = path.toAbsolutePath().normalize();
-        if (absolute.getParent() == null || (Files.isDirectory(path) && !Files.isSymbolicLink(path))) {
+    static Path realPath(Path path) throws IOException {
+        Path absolutePath = path.toAbsolutePath().normalize();
+        if (absolutePath.getParent() == null || (Files.isDirectory(path) && !Files.isSymbolicLink(path))) {
             return path.toRealPath();
         }
-        Path parent = absolute.getParent();
-        return (Files.exists(parent) ? parent.toRealPath() : real(parent)).resolve(absolute.getFileName());
+        Path parent = absolutePath.getParent();
+        return (Files.exists(parent) ? parent.toRealPath() : realPath(parent)).resolve(absolutePath.getFileName());
     }
 
-    /** Whether this is a sparse checkout. Assumes that it is not if git is not installed. */
+    /** Whether this is a sparse checkout. Returns false if Git is not installed. */
     boolean isSparse() {
         try {
             Process git = new ProcessBuilder("git", "config", "--type=bool", "core.sparseCheckout")
@@ -57,7 +57,7 @@ record WorkingTree(Path root) {
     }
 
     /** Returns a file's path relative to the repository root; empty for the root itself. */
-    String pathOf(Path real) {
-        return root.relativize(real).toString().replace(File.separatorChar, '/');
+    String pathOf(Path file) {
+        return root.relativize(file).toString().replace(File.separatorChar, '/');
     }
 }

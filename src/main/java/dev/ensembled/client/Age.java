@@ -9,8 +9,8 @@ public final class Age {
     private Age() {}
 
     /** Formats the time since an instant; a dash if the instant is absent. */
-    public static String of(Optional<Instant> then, Instant now) {
-        return then.map(time -> of(Duration.between(time, now))).orElse("-");
+    public static String of(Optional<Instant> start, Instant now) {
+        return start.map(time -> of(Duration.between(time, now))).orElse("-");
     }
 
     /** Formats a duration. A negative duration counts as zero. */
@@ -28,7 +28,8 @@ public final class Age {
         return format(seconds / 86_400, "d", seconds / 3600 % 24, "h", 8);
     }
 
-    private static String format(long large, String unit, long small, String smallUnit, int twoUnitLimit) {
-        return large + unit + (large < twoUnitLimit && small > 0 ? small + smallUnit : "");
+    private static String format(
+            long majorValue, String majorUnit, long minorValue, String minorUnit, int twoUnitLimit) {
+        return majorValue + majorUnit + (majorValue < twoUnitLimit && minorValue > 0 ? minorValue + minorUnit : "");
     }
 }

@@ -14,13 +14,13 @@ public record ApprovedRestarts(boolean leader, Set<Integer> members) {
     public static final ApprovedRestarts ALL = new ApprovedRestarts(false, Set.of());
     public static final ApprovedRestarts OF_LEADER = new ApprovedRestarts(true, Set.of());
 
-    /** Restarts of these members only. */
+    /** Returns an approval that is limited to the given members. */
     public static ApprovedRestarts of(Set<Integer> members) {
         return new ApprovedRestarts(false, Set.copyOf(members));
     }
 
     /** The value of the approval request, which applies to one generation of the spec. */
-    String value(long generation) {
+    String toRequestValue(long generation) {
         if (leader) {
             return generation + ":leader";
         }

@@ -2,7 +2,7 @@ package dev.ensembled.client;
 
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 
-/** A logged-in user. The platform authorizes each of the user's reads and requests. Thread-safe. */
+/** A logged-in user. The platform authorizes each of the user's reads and requests. Implementations are thread-safe. */
 public interface AuthenticatedUser extends AutoCloseable {
     /** The user's name on the platform. */
     String name();

@@ -12,15 +12,18 @@ public final class BackupSummary {
 
     /** Returns the summary; empty if backups are not configured or not reported yet. */
     public static Optional<String> of(EnsembleStatus status, Instant now) {
-        return Optional.ofNullable(status.backup()).map(backup -> line(backup, now));
+        return Optional.ofNullable(status.backup()).map(backup -> format(backup, now));
     }
 
-    private static String line(BackupStatus backup, Instant now) {
-        String newest = backup.newest()
-                .map(last -> SafeText.of(last.time()) + " (" + Age.of(Optional.of(last.instant()), now) + ")")
+    private static String format(BackupStatus backup, Instant now) {
+        String newestText = backup.newest()
+                .map(newestBackup -> SafeText.of(newestBackup.time()) + " ("
+                        + Age.of(Optional.of(newestBackup.instant()), now) + ")")
                 .orElse("none");
-        String running = backup.running() == null ? "" : "; one is being made since " + SafeText.of(backup.running());
-        String failed = backup.failed() == null ? "" : "; " + backup.failed().message();
-        return newest + running + failed;
+        String runningText =
+                backup.running() == null ? "" : "; one is being made since " + SafeText.of(backup.running());
+        String failureText =
+                backup.failed() == null ? "" : "; " + backup.failed().message();
+        return newestText + runningText + failureText;
     }
 }

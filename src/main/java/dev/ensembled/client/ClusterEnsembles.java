@@ -58,16 +58,16 @@ public final class ClusterEnsembles implements Ensembles {
         String path =
                 GROUP + scope.namespace().map(name -> "/namespaces/" + name).orElse("") + "/" + RESOURCES;
         return callApi("list the ensembles", () -> {
-            List<EnsembleResource> found = new ArrayList<>();
+            List<EnsembleResource> ensembles = new ArrayList<>();
             read(path)
                     .orElseThrow(() -> new TargetException(
                             scope.description() + " does not have the ZooKeeperEnsemble CRD: install ensembled there"
                                     + " (kubectl apply -f k8s/base/crd.yaml), or choose another cluster with --context",
                             null))
                     .path("items")
-                    .forEach(item -> found.add(EnsembleResource.of(item)));
-            found.sort(Comparator.comparing(EnsembleResource::id));
-            return found;
+                    .forEach(item -> ensembles.add(EnsembleResource.of(item)));
+            ensembles.sort(Comparator.comparing(EnsembleResource::id));
+            return ensembles;
         });
     }
 
@@ -125,7 +125,7 @@ public final class ClusterEnsembles implements Ensembles {
     public String user() {
         String localUser = System.getProperty("user.name", "unknown");
         try {
-            return requests.user().orElse(localUser);
+            return requests.fetchUserName().orElse(localUser);
         } catch (KubernetesClientException e) {
             return localUser;
         }
@@ -161,7 +161,7 @@ public final class ClusterEnsembles implements Ensembles {
         } catch (KubernetesClientException e) {
             throw new TargetException(
                     "cannot " + action + " in " + scope.description() + ": " + new ApiFailure(e).message() + ". "
-                            + remedy(e.getCode()),
+                            + suggestRemedy(e.getCode()),
                     e);
         } catch (UncheckedIOException | IllegalArgumentException e) {
             throw new TargetException(
@@ -171,7 +171,7 @@ public final class ClusterEnsembles implements Ensembles {
         }
     }
 
-    private static String remedy(int code) {
+    private static String suggestRemedy(int code) {
         return switch (code) {
             case 401 -> "Log in again, or choose another context with --context";
             case 403 ->

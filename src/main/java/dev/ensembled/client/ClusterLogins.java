@@ -32,17 +32,18 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
         KubernetesClient client = KubernetesClients.forUserToken(token);
         try {
             ClusterRequests requests = new ClusterRequests(client, FIELD_MANAGER);
-            Optional<AuthenticatedUser> person = requests.user().map(name -> new ClusterUser(name, client, requests));
-            if (person.isEmpty()) {
+            Optional<AuthenticatedUser> user =
+                    requests.fetchUserName().map(name -> new ClusterUser(name, client, requests));
+            if (user.isEmpty()) {
                 client.close();
             }
-            return person;
+            return user;
         } catch (KubernetesClientException e) {
             client.close();
             if (e.getCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                 return Optional.empty();
             }
-            throw unavailable("log you in", e);
+            throw unavailableException("log you in", e);
         }
     }
 
@@ -64,7 +65,7 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                     .filter(status -> Boolean.TRUE.equals(status.getAuthenticated()))
                     .map(status -> namespace -> mayRead(status.getUser(), namespace));
         } catch (KubernetesClientException e) {
-            throw reviewFailed("authenticate the client", e);
+            throw reviewException("authenticate the client", e);
         }
     }
 
@@ -95,17 +96,17 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                     .filter(status -> Boolean.TRUE.equals(status.getAllowed()))
                     .isPresent();
         } catch (KubernetesClientException e) {
-            throw reviewFailed("authorize " + user.getUsername(), e);
+            throw reviewException("authorize " + user.getUsername(), e);
         }
     }
 
-    private static TargetException reviewFailed(String action, KubernetesClientException e) {
+    private static TargetException reviewException(String action, KubernetesClientException e) {
         ApiFailure failure = new ApiFailure(e);
         return new TargetException(
                 "cannot " + action + ": " + failure.message() + (failure.refused() ? RBAC_HINT : ""), e);
     }
 
-    private static TargetException unavailable(String action, KubernetesClientException e) {
+    private static TargetException unavailableException(String action, KubernetesClientException e) {
         return new TargetException(
                 "the API server cannot " + action + " now: " + new ApiFailure(e).message() + ". Try again later", e);
     }
@@ -115,13 +116,13 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
         @Override
         public boolean mayRequest(EnsembleId id) {
             try {
-                return requests.allowed(id);
+                return requests.canAnnotate(id);
             } catch (KubernetesClientException e) {
                 // An expired token has no permissions.
                 if (e.getCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                     return false;
                 }
-                throw unavailable("check your permissions", e);
+                throw unavailableException("check your permissions", e);
             }
         }
 

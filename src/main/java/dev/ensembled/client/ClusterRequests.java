@@ -44,10 +44,11 @@ record ClusterRequests(KubernetesClient client, String fieldManager) {
      *
      * @throws KubernetesClientException if the user is not authenticated, or the request fails
      */
-    Optional<String> user() {
-        return Optional.of(review("authentication.k8s.io", "SelfSubjectReview", JsonNodeFactory.instance.objectNode())
-                        .at("/status/userInfo/username")
-                        .asText())
+    Optional<String> fetchUserName() {
+        return Optional.of(
+                        postReview("authentication.k8s.io", "SelfSubjectReview", JsonNodeFactory.instance.objectNode())
+                                .at("/status/userInfo/username")
+                                .asText())
                 .filter(name -> !name.isEmpty());
     }
 
@@ -56,7 +57,7 @@ record ClusterRequests(KubernetesClient client, String fieldManager) {
      *
      * @throws KubernetesClientException if the request fails
      */
-    boolean allowed(EnsembleId id) {
+    boolean canAnnotate(EnsembleId id) {
         ObjectNode spec = JsonNodeFactory.instance.objectNode();
         spec.putObject("resourceAttributes")
                 .put("group", ZooKeeperEnsemble.GROUP)
@@ -64,12 +65,12 @@ record ClusterRequests(KubernetesClient client, String fieldManager) {
                 .put("verb", "patch")
                 .put("namespace", id.namespace())
                 .put("name", id.name());
-        return review("authorization.k8s.io", "SelfSubjectAccessReview", spec)
+        return postReview("authorization.k8s.io", "SelfSubjectAccessReview", spec)
                 .at("/status/allowed")
                 .asBoolean();
     }
 
-    private JsonNode review(String group, String kind, ObjectNode spec) {
+    private JsonNode postReview(String group, String kind, ObjectNode spec) {
         ObjectNode review = JsonNodeFactory.instance.objectNode();
         review.put("apiVersion", group + "/v1").put("kind", kind);
         if (!spec.isEmpty()) {

@@ -32,7 +32,7 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
     private static final ObjectMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
-    private static final String ANNOTATION = "ensembled.dev/";
+    private static final String ANNOTATION_PREFIX = "ensembled.dev/";
 
     /**
      * Reads a resource.
@@ -49,10 +49,10 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
         }
         EnsembleId id = new EnsembleId(
                 metadata.path("namespace").asText(), metadata.path("name").asText());
-        return new EnsembleResource(id, resource, status(id, resource.path("status")));
+        return new EnsembleResource(id, resource, parseStatus(id, resource.path("status")));
     }
 
-    private static EnsembleStatus status(EnsembleId id, JsonNode status) {
+    private static EnsembleStatus parseStatus(EnsembleId id, JsonNode status) {
         try {
             return status.isObject() ? JSON.treeToValue(status, EnsembleStatus.class) : EnsembleStatus.empty();
         } catch (JsonProcessingException e) {
@@ -93,20 +93,20 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
      * @throws TargetException if there is no such backup
      */
     public Backup backup(String until) {
-        List<Backup> all =
+        List<Backup> backups =
                 Optional.ofNullable(status.backup()).map(BackupStatus::backups).orElse(List.of());
-        Instant latest = until.equals(RestoreSpec.LATEST) ? Instant.MAX : Instant.parse(until);
-        return all.stream()
-                .filter(backup -> !backup.instant().isAfter(latest))
+        Instant cutoff = until.equals(RestoreSpec.LATEST) ? Instant.MAX : Instant.parse(until);
+        return backups.stream()
+                .filter(backup -> !backup.instant().isAfter(cutoff))
                 .reduce((older, newer) -> newer)
                 .orElseThrow(() -> new TargetException(
-                        all.isEmpty()
+                        backups.isEmpty()
                                 ? "no backup of " + id + " is known"
                                         + (backupSpec().isEmpty()
                                                 ? ": the spec asks for none, push \"backup: {}\" first"
                                                 : "")
                                 : "the oldest backup of " + id + " is from "
-                                        + SafeText.of(all.get(0).time()),
+                                        + SafeText.of(backups.get(0).time()),
                         null));
     }
 
@@ -133,13 +133,13 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
     /** The requests in the resource's annotations. */
     @Override
     public Requests requests() {
-        return Requests.named(this::request);
+        return Requests.named(this::findRequest);
     }
 
-    private Optional<String> request(String name) {
+    private Optional<String> findRequest(String name) {
         return Optional.of(resource.path("metadata")
                         .path("annotations")
-                        .path(ANNOTATION + name)
+                        .path(ANNOTATION_PREFIX + name)
                         .asText()
                         .strip())
                 .filter(text -> !text.isEmpty());

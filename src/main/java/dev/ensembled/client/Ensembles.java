@@ -5,7 +5,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.util.List;
 import java.util.Optional;
 
-/** A command's access to ensembles: reads them, and makes requests. Works without a running daemon. */
+/** Lets a command read ensembles and make requests. It does not require a running daemon. */
 public interface Ensembles extends AutoCloseable {
     /**
      * Returns all ensembles, ordered by namespace and name.

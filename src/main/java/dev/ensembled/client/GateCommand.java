@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** Suggests the CLI command that opens a closed gate or confirms a removal. */
 public final class GateCommand {
-    private static final Set<Gate> PAUSES = EnumSet.of(Gate.PAUSED, Gate.REPLACEMENT_PAUSED, Gate.LOSS_PAUSED);
+    private static final Set<Gate> PAUSE_GATES = EnumSet.of(Gate.PAUSED, Gate.REPLACEMENT_PAUSED, Gate.LOSS_PAUSED);
 
     private GateCommand() {}
 
@@ -19,18 +19,18 @@ public final class GateCommand {
     public static Optional<String> of(ReportedEnsemble ensemble, String arguments) {
         return opening(ensemble)
                 .map(text -> text + " " + arguments)
-                .or(() -> backupToRestore(ensemble).map(backup -> "restore " + arguments + " --backup " + backup))
-                .or(() ->
-                        pendingRemovalCommit(ensemble).map(commit -> "approve " + arguments + " --removal " + commit));
+                .or(() -> findBackupToRestore(ensemble).map(backup -> "restore " + arguments + " --backup " + backup))
+                .or(() -> findPendingRemovalCommit(ensemble)
+                        .map(commit -> "approve " + arguments + " --removal " + commit));
     }
 
     /** Returns the name of the subcommand that opens the closed gate; empty if there is none. */
     public static Optional<String> opening(ReportedEnsemble ensemble) {
-        return Summary.of(ensemble).gate().flatMap(gate -> command(gate, ensemble));
+        return Summary.of(ensemble).gate().flatMap(gate -> findCommand(gate, ensemble));
     }
 
     /** If the ensemble has lost its data, returns the newest backup. */
-    private static Optional<String> backupToRestore(ReportedEnsemble ensemble) {
+    private static Optional<String> findBackupToRestore(ReportedEnsemble ensemble) {
         return Summary.of(ensemble)
                 .gate()
                 .filter(gate -> gate == Gate.DATA_LOST)
@@ -39,22 +39,22 @@ public final class GateCommand {
                 .map(backup -> SafeText.of(backup.time()));
     }
 
-    private static Optional<String> pendingRemovalCommit(ReportedEnsemble ensemble) {
+    private static Optional<String> findPendingRemovalCommit(ReportedEnsemble ensemble) {
         return Optional.ofNullable(ensemble.status().source())
                 .flatMap(source -> Optional.ofNullable(source.removal()))
                 .map(PendingRemoval::commit)
                 .map(SafeText::of);
     }
 
-    private static Optional<String> command(Gate gate, ReportedEnsemble ensemble) {
+    private static Optional<String> findCommand(Gate gate, ReportedEnsemble ensemble) {
         if (gate == Gate.APPROVAL) {
             return Optional.of("approve");
         }
         if (gate == Gate.WINDOW) {
             return Optional.of("reconcile");
         }
-        boolean byRequest =
+        boolean isPausedByRequest =
                 !ensemble.pausedBySpec() && ensemble.requests().paused().isPresent();
-        return PAUSES.contains(gate) && byRequest ? Optional.of("resume") : Optional.empty();
+        return PAUSE_GATES.contains(gate) && isPausedByRequest ? Optional.of("resume") : Optional.empty();
     }
 }

@@ -42,14 +42,14 @@ public record HistoryEntry(Instant at, Kind kind, String what, String role, Stri
     }
 
     private static HistoryEntry of(RecordedStep step) {
-        String took =
+        String duration =
                 switch (step.state()) {
                     case Running -> "running";
                     case Completed ->
                         step.instance() == null ? "" : step.took().map(Age::of).orElse("");
                     case Superseded -> "superseded";
                 };
-        String why = step.reasons().isEmpty()
+        String reason = step.reasons().isEmpty()
                 ? step.reason()
                 : step.reasons().stream().map(RestartReason::text).collect(Collectors.joining(", "));
         return new HistoryEntry(
@@ -57,8 +57,8 @@ public record HistoryEntry(Instant at, Kind kind, String what, String role, Stri
                 Kind.STEP,
                 SafeText.of(step.step()),
                 Objects.requireNonNullElse(step.role(), ""),
-                took,
-                SafeText.of(why));
+                duration,
+                SafeText.of(reason));
     }
 
     private static HistoryEntry of(RecordedHold hold, Instant now) {

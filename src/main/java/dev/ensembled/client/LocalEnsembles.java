@@ -52,28 +52,29 @@ public final class LocalEnsembles implements Ensembles {
                     .sorted(Comparator.comparing(EnsembleResource::id))
                     .toList();
         } catch (IOException | RetryLaterException e) {
-            throw unreadable(e);
+            throw readException(e);
         }
     }
 
     @Override
     public EnsembleResource get(String name) {
-        List<EnsembleResource> found =
-                list().stream().filter(each -> each.id().name().equals(name)).toList();
-        if (found.isEmpty()) {
+        List<EnsembleResource> matches = list().stream()
+                .filter(ensemble -> ensemble.id().name().equals(name))
+                .toList();
+        if (matches.isEmpty()) {
             throw new TargetException(
                     "no ensemble " + name + " in the local state directory " + dir
-                            + namespace.map(each -> ", namespace " + each).orElse("")
+                            + namespace.map(value -> ", namespace " + value).orElse("")
                             + ": \"ensembled get\" lists the ensembles",
                     null);
         }
-        if (found.size() > 1) {
+        if (matches.size() > 1) {
             throw new TargetException(
                     "several namespaces have an ensemble " + name + " in the local state directory " + dir
                             + ": choose one with --namespace",
                     null);
         }
-        return found.get(0);
+        return matches.get(0);
     }
 
     @Override
@@ -96,7 +97,7 @@ public final class LocalEnsembles implements Ensembles {
         try {
             return store.history(ensemble.id());
         } catch (IOException e) {
-            throw unreadable(e);
+            throw readException(e);
         }
     }
 
@@ -119,7 +120,7 @@ public final class LocalEnsembles implements Ensembles {
     @Override
     public void close() {}
 
-    private TargetException unreadable(Exception e) {
+    private TargetException readException(Exception e) {
         return new TargetException("local state directory " + dir + ": " + e.getMessage(), e);
     }
 }

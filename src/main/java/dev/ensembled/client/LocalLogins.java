@@ -13,13 +13,13 @@ import java.util.Optional;
 public record LocalLogins(Path dir, LocalToken token, String options) implements Logins {
 
     @Override
-    public Optional<AuthenticatedUser> login(String given) {
-        return token.has(given) ? Optional.of(new Owner(dir, options)) : Optional.empty();
+    public Optional<AuthenticatedUser> login(String suppliedToken) {
+        return token.has(suppliedToken) ? Optional.of(new Owner(dir, options)) : Optional.empty();
     }
 
     @Override
-    public Optional<Reader> reader(String given) {
-        return token.has(given) ? Optional.of(namespace -> true) : Optional.empty();
+    public Optional<Reader> reader(String suppliedToken) {
+        return token.has(suppliedToken) ? Optional.of(namespace -> true) : Optional.empty();
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.ensembled.client;
 import java.util.Optional;
 
 /**
- * Authenticates and authorizes users and programs by their platform tokens. Thread-safe. Every call has a timeout, and
- * throws a {@link TargetException} if the platform is unavailable.
+ * Authenticates and authorizes users and programs by their platform tokens. Implementations are thread-safe. Every call
+ * has a timeout, and throws a {@link TargetException} if the platform is unavailable.
  */
 public interface Logins {
     /** Logs in the owner of a token; empty if the token is invalid. */
@@ -14,8 +14,8 @@ public interface Logins {
     Optional<Reader> reader(String token);
 
     /**
-     * Returns the access of a request from this machine without a token; empty if such requests need a token too. A
-     * client that reaches a pod's loopback address already has permission to forward the pod's ports.
+     * Returns the permissions of a local request without a token; empty if local requests need a token too. A client
+     * that can reach a pod's loopback address already has permission to forward the pod's ports.
      */
     Optional<Reader> onThisMachine();
 

@@ -31,7 +31,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
 
     /** Requests that the rollout proceed without waiting for a maintenance window. */
     public String reconcileNow(EnsembleResource ensemble) {
-        request(ensemble, Requests.RECONCILE_NOW, ensemble.generation() + ":" + clock.instant());
+        submitRequest(ensemble, Requests.RECONCILE_NOW, ensemble.generation() + ":" + clock.instant());
         return "requested: reconcile " + ensemble.id() + " now, without waiting for a maintenance window";
     }
 
@@ -42,90 +42,90 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
      */
     public String pause(EnsembleResource ensemble, String reason) {
         if (reason.length() > LONGEST_REASON) {
-            throw rejected("the reason has " + reason.length() + " characters, at most " + LONGEST_REASON
+            throw rejection("the reason has " + reason.length() + " characters, at most " + LONGEST_REASON
                     + " are stored: shorten it");
         }
         String value = ensembles.user() + " at " + clock.instant().truncatedTo(ChronoUnit.SECONDS)
                 + (reason.isBlank() ? "" : ": " + SafeText.of(reason.strip()));
-        request(ensemble, Requests.PAUSED, value);
+        submitRequest(ensemble, Requests.PAUSED, value);
         return "paused: " + ensemble.id();
     }
 
     /** Withdraws a pause request. A pause in the spec stays in effect. */
     public String resume(EnsembleResource ensemble) {
-        Optional<String> paused = ensemble.requests().paused();
-        if (paused.isEmpty()) {
+        Optional<String> pauseRequest = ensemble.requests().paused();
+        if (pauseRequest.isEmpty()) {
             return "not paused: " + ensemble.id();
         }
         ensembles.request(ensemble, Requests.PAUSED, Optional.empty());
-        return "resumed: " + ensemble.id() + ", which was paused by " + SafeText.of(paused.get());
+        return "resumed: " + ensemble.id() + ", which was paused by " + SafeText.of(pauseRequest.get());
     }
 
     /** Approves restarts for the spec's current generation, if the rollout is waiting for an approval. */
     public String approve(EnsembleResource ensemble, ApprovedRestarts restarts) {
         Summary summary = Summary.of(ensemble);
         // A stop does not wait for members that are down, so the status may show their gate instead of the approval.
-        boolean stopAwaitsApproval = ensemble.status()
+        boolean isStopAwaitingApproval = ensemble.status()
                 .condition(EnsembleStatus.STOPPED)
                 .filter(stop -> summary.state() != Summary.State.PENDING && "Approval".equals(stop.reason()))
                 .isPresent();
-        if (stopAwaitsApproval) {
+        if (isStopAwaitingApproval) {
             return approveStop(ensemble, restarts);
         }
         if (summary.gate().filter(gate -> gate == Gate.APPROVAL).isEmpty()) {
-            throw rejected("nothing waits for an approval: " + ensemble.id() + " is \"" + summary.title() + "\" ("
+            throw rejection("nothing waits for an approval: " + ensemble.id() + " is \"" + summary.title() + "\" ("
                     + summary.reason() + ")");
         }
-        Set<Integer> unknown = new TreeSet<>(restarts.members());
-        ensemble.status().members().forEach(member -> unknown.remove(member.id()));
-        if (!unknown.isEmpty()) {
-            throw rejected(ensemble.id() + " has no member " + ApprovedRestarts.joinIds(unknown, ", ")
+        Set<Integer> unknownMembers = new TreeSet<>(restarts.members());
+        ensemble.status().members().forEach(member -> unknownMembers.remove(member.id()));
+        if (!unknownMembers.isEmpty()) {
+            throw rejection(ensemble.id() + " has no member " + ApprovedRestarts.joinIds(unknownMembers, ", ")
                     + ": \"ensembled status\" lists the members");
         }
-        request(ensemble, Requests.APPROVE, restarts.value(ensemble.generation()));
+        submitRequest(ensemble, Requests.APPROVE, restarts.toRequestValue(ensemble.generation()));
         return "approved: " + restarts + " of " + ensemble.id() + ", for generation " + ensemble.generation();
     }
 
     private String approveStop(EnsembleResource ensemble, ApprovedRestarts restarts) {
         if (!restarts.equals(ApprovedRestarts.ALL)) {
-            throw rejected(
+            throw rejection(
                     "the stop of " + ensemble.id() + " ends all servers: approve it without --leader or --members");
         }
-        request(ensemble, Requests.APPROVE, restarts.value(ensemble.generation()));
+        submitRequest(ensemble, Requests.APPROVE, restarts.toRequestValue(ensemble.generation()));
         return "approved: the stop of all servers of " + ensemble.id() + ", for generation " + ensemble.generation();
     }
 
     /** Requests an immediate backup, in addition to the scheduled backups. */
     public String backUp(EnsembleResource ensemble) {
         if (ensemble.backupSpec().isEmpty()) {
-            throw rejected(
+            throw rejection(
                     "the spec of " + ensemble.id() + " asks for no backups: push \"backup: {}\" below \"spec:\" first");
         }
         requireRunning(ensemble);
-        request(ensemble, Requests.BACK_UP, clock.instant().toString());
+        submitRequest(ensemble, Requests.BACK_UP, clock.instant().toString());
         return "requested: back up " + ensemble.id();
     }
 
     /** Requests a restore from a backup, for an ensemble that has lost its data. */
     public String restore(EnsembleResource ensemble, Backup backup) {
         requireLostData(ensemble);
-        request(ensemble, Requests.RESTORE, backup.time() + "," + clock.instant());
+        submitRequest(ensemble, Requests.RESTORE, backup.time() + "," + clock.instant());
         return "requested: restore the backup " + SafeText.of(backup.time()) + " of " + ensemble.id();
     }
 
     /** Requests a recovery from a surviving member, for an ensemble in which no quorum has data. */
     public String recover(EnsembleResource ensemble, int survivor) {
         requireSurvivor(ensemble, survivor);
-        request(ensemble, Requests.RESTORE, Recovery.request(survivor) + "," + clock.instant());
+        submitRequest(ensemble, Requests.RESTORE, Recovery.request(survivor) + "," + clock.instant());
         return "requested: recover " + ensemble.id() + " from member " + survivor;
     }
 
-    /** Rejects a recovery that the daemon would not start, judging by the status. */
+    /** Rejects a recovery if the status shows that the daemon would not start it. */
     public void requireSurvivor(EnsembleResource ensemble, int survivor) {
         requireLostData(ensemble);
         EnsembleStatus status = ensemble.status();
         if (status.memory().restoring() != null && !status.memory().canCancel()) {
-            throw rejected("the volumes of " + ensemble.id() + " are being filled with a backup, so member " + survivor
+            throw rejection("the volumes of " + ensemble.id() + " are being filled with a backup, so member " + survivor
                     + " may no longer have its own data");
         }
         Set<Integer> members = new TreeSet<>(status.voters());
@@ -134,18 +134,18 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
             status.members().forEach(member -> members.add(member.id()));
         }
         if (!members.contains(survivor)) {
-            throw rejected(ensemble.id() + " has no member " + survivor + "; the ids of its members are " + members);
+            throw rejection(ensemble.id() + " has no member " + survivor + "; the ids of its members are " + members);
         }
         if (stranded(ensemble).stream().anyMatch(member -> member.id() == survivor)) {
-            throw rejected("member " + survivor + " of " + ensemble.id()
+            throw rejection("member " + survivor + " of " + ensemble.id()
                     + " cannot reach its volumes: the status names the members that have their data");
         }
         if (members.size() == 1) {
-            throw rejected(ensemble.id() + " has only one member, so none has survived: use --backup");
+            throw rejection(ensemble.id() + " has only one member, so none has survived: use --backup");
         }
         if (status.members().stream()
                 .anyMatch(member -> member.id() == survivor && MemberStatus.NOT_STARTED.equals(member.role()))) {
-            throw rejected("member " + survivor + " of " + ensemble.id()
+            throw rejection("member " + survivor + " of " + ensemble.id()
                     + " has lost its data: the status names the members that have theirs");
         }
     }
@@ -154,25 +154,25 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     public String rollBack(EnsembleResource ensemble, Backup backup) {
         requireHealth(ensemble);
         String value = new RollbackRequest(backup.instant(), ensemble.status().sanityTested(), clock.instant()).value();
-        request(ensemble, Requests.RESTORE, value);
+        submitRequest(ensemble, Requests.RESTORE, value);
         return value;
     }
 
-    /** Rejects a rollback that the daemon would not start, judging by the status. */
+    /** Rejects a rollback if the status shows that the daemon would not start it. */
     public void requireHealth(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         Summary summary = Summary.of(ensemble);
         if (status.memory().desiredDataSource().isPresent()) {
-            throw rejected("a restore of " + ensemble.id() + " is in progress: wait until it finishes"
+            throw rejection("a restore of " + ensemble.id() + " is in progress: wait until it finishes"
                     + (status.memory().canCancel() ? ", or use --cancel" : ""));
         }
         if (summary.gate().filter(Gate.DATA_LOST::equals).isPresent()) {
-            throw rejected(ensemble.id() + " has lost its data, so there is nothing to roll back: omit --roll-back");
+            throw rejection(ensemble.id() + " has lost its data, so there is nothing to roll back: omit --roll-back");
         }
         if (status.leader() == null
                 || status.sanityTested() == null
                 || !status.members().stream().allMatch(member -> Boolean.TRUE.equals(member.ready()))) {
-            throw rejected("a rollback needs all members to be healthy, and " + ensemble.id() + " is \""
+            throw rejection("a rollback needs all members to be healthy, and " + ensemble.id() + " is \""
                     + summary.title() + "\" (" + summary.reason() + ")");
         }
     }
@@ -184,17 +184,17 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     public String cancelRestore(EnsembleResource ensemble) {
         Memory memory = ensemble.status().memory();
         if (memory.restoreSource().isPresent() && !memory.canCancel()) {
-            throw rejected(tooLate(ensemble));
+            throw rejection(tooLate(ensemble));
         }
         boolean isRequested = ensemble.requests()
                 .restore()
                 .filter(value -> !value.equals(memory.handledRestore()) && !Requests.cancelsRestore(value))
                 .isPresent();
         if (!memory.canCancel() && !isRequested) {
-            throw rejected("no restore of " + ensemble.id() + " is in progress");
+            throw rejection("no restore of " + ensemble.id() + " is in progress");
         }
         String value = Requests.CANCEL + "," + clock.instant();
-        request(ensemble, Requests.RESTORE, value);
+        submitRequest(ensemble, Requests.RESTORE, value);
         return value;
     }
 
@@ -211,7 +211,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         Summary summary = Summary.of(ensemble);
         Memory memory = ensemble.status().memory();
         if (memory.rollingBack().isPresent() && memory.canCancel()) {
-            throw rejected(
+            throw rejection(
                     "a rollback of " + ensemble.id() + " is in progress: wait until it finishes, or use --cancel");
         }
         if (summary.gate().filter(RESTORABLE_GATES::contains).isPresent()
@@ -221,11 +221,11 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         if (ensemble.status().wasBootstrapped()
                 && ensemble.status().leader() == null
                 && summary.gate().isPresent()) {
-            throw rejected(ensemble.id()
+            throw rejection(ensemble.id()
                     + " does not serve, but a quorum of its members may still have their data, or still run."
                     + " Follow its status, which offers a restore if one is needed: " + summary.reason());
         } else {
-            throw rejected(ensemble.id() + " has not lost its data: it is \"" + summary.title()
+            throw rejection(ensemble.id() + " has not lost its data: it is \"" + summary.title()
                     + "\". To replace all of its data with a backup, use --roll-back " + ensemble.id()
                     + "; to bring back a part, use --path; to restore a new ensemble from a backup, set"
                     + " spec.restore");
@@ -242,15 +242,15 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     /** Rejects a request that needs running servers if the ensemble is stopped. */
     public static void requireRunning(EnsembleResource ensemble) {
         if (ensemble.status().isTrue(EnsembleStatus.STOPPED)) {
-            throw rejected(ensemble.id() + " is stopped: remove spec.stopped from its spec first");
+            throw rejection(ensemble.id() + " is stopped: remove spec.stopped from its spec first");
         }
     }
 
-    private void request(EnsembleResource ensemble, String name, String value) {
+    private void submitRequest(EnsembleResource ensemble, String name, String value) {
         ensembles.request(ensemble, name, Optional.of(value));
     }
 
-    private static TargetException rejected(String why) {
-        return new TargetException(why, null);
+    private static TargetException rejection(String message) {
+        return new TargetException(message, null);
     }
 }

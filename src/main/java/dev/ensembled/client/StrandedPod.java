@@ -16,7 +16,7 @@ import java.util.Objects;
  * CLI releases them with the user's permissions.
  */
 record StrandedPod(KubernetesClient client, String namespace, String name) {
-    private static final String RETAIN = "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}";
+    private static final String RETAIN_PATCH = "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}";
 
     /** Retains the volumes, deletes their PVCs and the pod, and returns the names of the volumes. */
     List<String> releaseVolumes() {
@@ -28,7 +28,7 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
                                 + " has changed, and keeps its volumes: check the status, and run the command again",
                         null);
             }
-            List<PersistentVolumeClaim> claims = boundClaims(pod);
+            List<PersistentVolumeClaim> claims = findBoundClaims(pod);
             List<String> volumes = claims.stream()
                     .map(claim -> claim.getSpec().getVolumeName())
                     .toList();
@@ -51,7 +51,7 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
     }
 
     /** A StatefulSet's PVC names end with the pod's name. The pod template may mount other PVCs too. */
-    private List<PersistentVolumeClaim> boundClaims(Pod pod) {
+    private List<PersistentVolumeClaim> findBoundClaims(Pod pod) {
         return pod.getSpec().getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(source -> source != null && source.getClaimName().endsWith("-" + name))
@@ -67,7 +67,7 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
     /** A cleanup controller may have deleted the PersistentVolume of a lost node already. */
     private void retain(String volume) {
         if (client.persistentVolumes().withName(volume).get() != null) {
-            client.persistentVolumes().withName(volume).patch(PatchContext.of(PatchType.JSON_MERGE), RETAIN);
+            client.persistentVolumes().withName(volume).patch(PatchContext.of(PatchType.JSON_MERGE), RETAIN_PATCH);
         }
     }
 }

@@ -26,20 +26,20 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
     private static final Set<String> BLOCKED_SOURCE_STATES =
             Set.of(SourceState.Held.name(), SourceState.RemovalPending.name());
 
-    /** These gates are classified as waiting for people, but open with time or when a backup or restore finishes. */
+    /** These gates are classified as waiting for a user, but open with time or when a backup or restore finishes. */
     private static final Set<Gate> SELF_OPENING_GATES = EnumSet.of(Gate.WINDOW, Gate.SOAK, Gate.BACKUP, Gate.RESTORE);
 
     /** The state that the CLI and the web UI show. */
     public enum State {
         /** The ensemble matches its spec. */
         SETTLED("Settled"),
-        /** No server runs, as the spec requests. */
+        /** All servers are stopped, as the spec requests. */
         STOPPED("Stopped"),
         /** A step is in progress. */
         ROLLING("Rolling"),
         /** A gate is closed, and may open by itself. */
         WAITING("Waiting"),
-        /** A gate is closed until the user decides. */
+        /** A gate is closed until the user makes a decision. */
         HELD("Held"),
         /** The user must repair something. */
         STALLED("Stalled"),
@@ -65,8 +65,8 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
 
     /** Summarizes an ensemble from its status. */
     public static Summary of(ReportedEnsemble ensemble) {
-        Optional<Condition> ready = ensemble.status().condition("Ready");
-        if (ready.isEmpty()) {
+        Optional<Condition> readyCondition = ensemble.status().condition("Ready");
+        if (readyCondition.isEmpty()) {
             return pending(
                     "the daemon has not reported yet; if this persists, check that it runs, and that it serves this namespace"
                             + " (ENSEMBLED_NAMESPACES)");
@@ -75,27 +75,31 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
             return pending("the daemon has not reported on generation " + ensemble.generation()
                     + " of the spec yet; if this persists, check that it runs");
         }
-        return reported(ensemble, ready.get());
+        return fromReadyCondition(ensemble, readyCondition.get());
     }
 
-    private static Summary reported(ReportedEnsemble ensemble, Condition ready) {
+    private static Summary fromReadyCondition(ReportedEnsemble ensemble, Condition readyCondition) {
         Optional<RolloutStatus> rollout = Optional.ofNullable(ensemble.status().rollout());
-        Optional<Gate> gate = rollout.flatMap(status -> gate(status.gate()));
-        String since = rollout.map(RolloutStatus::since).orElse(ready.lastTransitionTime());
+        Optional<Gate> gate = rollout.flatMap(status -> parseGate(status.gate()));
+        String since = rollout.map(RolloutStatus::since).orElse(readyCondition.lastTransitionTime());
         if (ensemble.status().isTrue("Stalled")) {
-            Condition stalled = ensemble.status().condition("Stalled").orElseThrow();
-            String from = rollout.map(RolloutStatus::since).orElse(stalled.lastTransitionTime());
-            return new Summary(State.STALLED, gate, SafeText.of(stalled.message()), from);
+            Condition stalledCondition = ensemble.status().condition("Stalled").orElseThrow();
+            String stalledSince = rollout.map(RolloutStatus::since).orElse(stalledCondition.lastTransitionTime());
+            return new Summary(State.STALLED, gate, SafeText.of(stalledCondition.message()), stalledSince);
         }
         if (ensemble.status().isTrue("Ready")) {
-            State done = ensemble.status().isTrue(EnsembleStatus.STOPPED) ? State.STOPPED : State.SETTLED;
-            return new Summary(done, Optional.empty(), SafeText.of(ready.message()), since(ready));
+            State finalState = ensemble.status().isTrue(EnsembleStatus.STOPPED) ? State.STOPPED : State.SETTLED;
+            return new Summary(
+                    finalState,
+                    Optional.empty(),
+                    SafeText.of(readyCondition.message()),
+                    transitionTime(readyCondition));
         }
-        State state = gate.isEmpty() ? State.ROLLING : waitsForADecision(gate.get()) ? State.HELD : State.WAITING;
-        return new Summary(state, gate, SafeText.of(ready.message()), since);
+        State state = gate.isEmpty() ? State.ROLLING : isWaitingForUser(gate.get()) ? State.HELD : State.WAITING;
+        return new Summary(state, gate, SafeText.of(readyCondition.message()), since);
     }
 
-    private static String since(Condition condition) {
+    private static String transitionTime(Condition condition) {
         return condition.lastTransitionTime();
     }
 
@@ -103,13 +107,13 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
         return new Summary(State.PENDING, Optional.empty(), reason, null);
     }
 
-    private static Optional<Gate> gate(String name) {
+    private static Optional<Gate> parseGate(String name) {
         return Arrays.stream(Gate.values())
                 .filter(gate -> gate.toString().equals(name))
                 .findFirst();
     }
 
-    private static boolean waitsForADecision(Gate gate) {
+    private static boolean isWaitingForUser(Gate gate) {
         return gate.waitsFor() == WaitsFor.PEOPLE && !SELF_OPENING_GATES.contains(gate);
     }
 
@@ -133,8 +137,8 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
     public Optional<String> rejection(ReportedEnsemble ensemble) {
         return ensemble.status()
                 .condition("ChangeRejected")
-                .filter(rejected -> state != State.PENDING)
-                .map(rejected -> SafeText.of(rejected.message()))
+                .filter(condition -> state != State.PENDING)
+                .map(condition -> SafeText.of(condition.message()))
                 .filter(message -> !message.equals(reason));
     }
 
@@ -153,15 +157,15 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
     /** Whether progress depends on an action or decision by the user. */
     public static boolean needsUserAction(ReportedEnsemble ensemble) {
         State state = of(ensemble).state();
-        boolean fileHeld = Optional.ofNullable(ensemble.status().source())
+        boolean isSourceBlocked = Optional.ofNullable(ensemble.status().source())
                 .map(SourceStatus::state)
                 .filter(BLOCKED_SOURCE_STATES::contains)
                 .isPresent();
-        return state == State.STALLED || state == State.HELD || fileHeld;
+        return state == State.STALLED || state == State.HELD || isSourceBlocked;
     }
 
     /** Returns the state with the name of the gate, such as {@code Waiting: budget}. */
     public String title() {
-        return state + gate.map(closed -> ": " + closed).orElse("");
+        return state + gate.map(closedGate -> ": " + closedGate).orElse("");
     }
 }

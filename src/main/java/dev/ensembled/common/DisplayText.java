@@ -18,9 +18,9 @@ public final class DisplayText {
     }
 
     private static String sanitize(String text, int maxLength) {
-        String clean = Redaction.text(text)
+        String sanitizedText = Redaction.text(text)
                 .replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]+", " ")
                 .strip();
-        return clean.length() <= maxLength ? clean : clean.substring(0, maxLength) + "…";
+        return sanitizedText.length() <= maxLength ? sanitizedText : sanitizedText.substring(0, maxLength) + "…";
     }
 }

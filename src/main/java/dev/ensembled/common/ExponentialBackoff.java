@@ -11,26 +11,26 @@ public final class ExponentialBackoff {
     private static final int MAX_DOUBLINGS = 20;
     private static final double JITTER = 0.2;
 
-    private final Duration first;
-    private final Duration limit;
+    private final Duration initialDelay;
+    private final Duration maxDelay;
     private final RandomGenerator random;
 
     /**
      * Creates a backoff.
      *
-     * @param first the delay after the first failure
-     * @param limit the maximum delay before jitter is applied
+     * @param initialDelay the delay after the first failure
+     * @param maxDelay the maximum delay before jitter is applied
      */
-    public ExponentialBackoff(Duration first, Duration limit, RandomGenerator random) {
-        this.first = first;
-        this.limit = limit;
+    public ExponentialBackoff(Duration initialDelay, Duration maxDelay, RandomGenerator random) {
+        this.initialDelay = initialDelay;
+        this.maxDelay = maxDelay;
         this.random = random;
     }
 
     /** Returns the delay after the given number of consecutive failures, which must be at least 1. */
     public Duration after(int failures) {
-        Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-        return jittered(doubled.compareTo(limit) < 0 ? doubled : limit, random);
+        Duration delay = initialDelay.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+        return jittered(delay.compareTo(maxDelay) < 0 ? delay : maxDelay, random);
     }
 
     /** Varies a duration randomly by up to 20 percent. */

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * @param file the containing file, for error messages
  */
 public record ListEntry(ListFile file, Mapping fields) {
-    private static final Set<String> TRUE = Set.of("true", "yes", "on");
+    private static final Set<String> TRUE_VALUES = Set.of("true", "yes", "on");
 
     /** The file is invalid. The message gives the location. */
     public static final class InvalidException extends IllegalArgumentException {
@@ -33,12 +33,12 @@ public record ListEntry(ListFile file, Mapping fields) {
         }
     }
 
-    public void requireKnown(Set<String> known) {
+    public void requireKnown(Set<String> knownFields) {
         fields.fields().forEach((name, field) -> {
-            if (!known.contains(name)) {
+            if (!knownFields.contains(name)) {
                 throw invalid(
                         field.key(),
-                        "unknown field \"" + SafeText.of(name) + "\"; expected one of " + new TreeSet<>(known));
+                        "unknown field \"" + SafeText.of(name) + "\"; expected one of " + new TreeSet<>(knownFields));
             }
         });
     }
@@ -58,7 +58,7 @@ public record ListEntry(ListFile file, Mapping fields) {
     }
 
     public Optional<String> text(String field) {
-        return nonNull(field).map(node -> {
+        return findNonNull(field).map(node -> {
             if (node instanceof Scalar scalar && scalar.kind() == ScalarKind.STRING) {
                 return scalar.text();
             }
@@ -69,7 +69,7 @@ public record ListEntry(ListFile file, Mapping fields) {
 
     /** Returns a nested mapping. */
     public Optional<ListEntry> mapping(String field) {
-        return nonNull(field).map(node -> {
+        return findNonNull(field).map(node -> {
             if (node instanceof Mapping mapping) {
                 return new ListEntry(file, mapping);
             }
@@ -84,9 +84,9 @@ public record ListEntry(ListFile file, Mapping fields) {
 
     /** Returns a boolean field. Accepts every YAML 1.1 spelling, as Helm does in its values. */
     public Optional<Boolean> optionalFlag(String field) {
-        return nonNull(field).map(node -> {
+        return findNonNull(field).map(node -> {
             if (node instanceof Scalar scalar && scalar.kind() == ScalarKind.BOOLEAN) {
-                return TRUE.contains(scalar.text().toLowerCase(Locale.ROOT));
+                return TRUE_VALUES.contains(scalar.text().toLowerCase(Locale.ROOT));
             }
             throw invalid(
                     node.location(), field + " is " + node.describe() + "; expected true or false, without quotes");
@@ -105,7 +105,7 @@ public record ListEntry(ListFile file, Mapping fields) {
     /** Returns the strings of a list; empty if the field is absent. */
     public Set<String> texts(String field) {
         Set<String> texts = new TreeSet<>();
-        nonNull(field).ifPresent(node -> {
+        findNonNull(field).ifPresent(node -> {
             if (!(node instanceof Sequence list) || list.items().isEmpty()) {
                 throw invalid(
                         node.location(),
@@ -121,7 +121,7 @@ public record ListEntry(ListFile file, Mapping fields) {
         return texts;
     }
 
-    private Optional<YamlNode> nonNull(String field) {
+    private Optional<YamlNode> findNonNull(String field) {
         return fields.find(field).filter(node -> !(node instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL));
     }
 
@@ -138,7 +138,7 @@ public record ListEntry(ListFile file, Mapping fields) {
                 problem + invisibleCharacter.map(cause -> "; " + cause).orElse(""));
     }
 
-    private InvalidException invalid(Location at, String problem) {
-        return file.invalid(at, problem);
+    private InvalidException invalid(Location location, String problem) {
+        return file.invalid(location, problem);
     }
 }

@@ -33,14 +33,16 @@ public record ListFile(Path path, String setting, String what, String fields, in
      *     was expected
      */
     public List<ListEntry> entries() {
-        List<YamlDocument> documents = YamlText.read(text());
+        List<YamlDocument> documents = YamlText.read(readText());
         if (documents.size() != 1) {
             throw invalid(documents.size() + " YAML documents; expected one list of " + what);
         }
         YamlDocument document = documents.get(0);
         if (!document.problems().isEmpty()) {
-            YamlProblem first = document.problems().get(0);
-            throw invalid(first.location(), (first.path().isEmpty() ? "" : first.path() + ": ") + first.message());
+            YamlProblem firstProblem = document.problems().get(0);
+            throw invalid(
+                    firstProblem.location(),
+                    (firstProblem.path().isEmpty() ? "" : firstProblem.path() + ": ") + firstProblem.message());
         }
         if (!(document.root().orElse(null) instanceof Sequence list)) {
             throw invalid("no list; expected a list of " + what + ", each with " + fields);
@@ -63,26 +65,26 @@ public record ListFile(Path path, String setting, String what, String fields, in
         return NAME.matcher(text).matches();
     }
 
-    private String text() {
+    private String readText() {
         byte[] content;
         try (InputStream in = Files.newInputStream(path)) {
             content = in.readNBytes(YamlText.MAX_BYTES + 1);
         } catch (IOException e) {
             throw invalid("cannot be read (" + e + "); expected a readable file: mount it, or unset " + setting);
         }
-        SourceFile read = SourceFile.of(path.toString(), content);
-        if (read.refusal().isPresent()) {
-            throw invalid(read.refusal().get().why());
+        SourceFile sourceFile = SourceFile.of(path.toString(), content);
+        if (sourceFile.refusal().isPresent()) {
+            throw invalid(sourceFile.refusal().get().why());
         }
-        return read.text();
+        return sourceFile.text();
     }
 
     private InvalidException invalid(String problem) {
         return invalid(Location.START, problem);
     }
 
-    public InvalidException invalid(Location at, String problem) {
-        return new InvalidException(
-                "the file of " + setting + ", " + path + ":" + at.line() + ":" + at.column() + ": " + problem);
+    public InvalidException invalid(Location location, String problem) {
+        return new InvalidException("the file of " + setting + ", " + path + ":" + location.line() + ":"
+                + location.column() + ": " + problem);
     }
 }

@@ -37,26 +37,26 @@ public final class Listeners<L> implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-            Listeners::thread,
-            Listeners::awaitRoom);
+            Listeners::newThread,
+            Listeners::awaitQueueCapacity);
 
     public Listeners() {
         this(DEFAULT_TIMEOUT);
     }
 
-    /** Creates listeners that wait at most this long for each other. */
+    /** Creates an instance that waits at most the given time for each listener. */
     Listeners(Duration timeout) {
         this.timeout = timeout;
     }
 
-    private static Thread thread(Runnable work) {
+    private static Thread newThread(Runnable work) {
         Thread thread = new Thread(work, "listener");
         thread.setDaemon(true);
         return thread;
     }
 
-    /** Blocks the publisher while the queue is full, so that stuck delivery is detected as a wedged daemon. */
-    private static void awaitRoom(Runnable work, ThreadPoolExecutor executor) {
+    /** Blocks the publisher while the queue is full, so that the liveness check detects stuck delivery. */
+    private static void awaitQueueCapacity(Runnable work, ThreadPoolExecutor executor) {
         if (executor.isShutdown()) {
             throw new RejectedExecutionException();
         }
@@ -102,7 +102,7 @@ public final class Listeners<L> implements AutoCloseable {
     private final class Listener {
         private final L listener;
         private final ExecutorService thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_CAPACITY), Listeners::thread);
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_CAPACITY), Listeners::newThread);
         private Future<?> lastDelivery = CompletableFuture.completedFuture(null);
 
         Listener(L listener) {
@@ -111,24 +111,24 @@ public final class Listeners<L> implements AutoCloseable {
 
         /** Delivers an event and waits for the listener, unless it is still busy with the previous event. */
         void deliver(Object ensemble, Consumer<? super L> event) {
-            boolean hung = !lastDelivery.isDone();
+            boolean isHung = !lastDelivery.isDone();
             try {
                 lastDelivery = thread.submit(() -> event.accept(listener));
-                if (!hung) {
+                if (!isHung) {
                     lastDelivery.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
                 }
             } catch (RejectedExecutionException e) {
-                problem("a listener hangs, and misses news", ensemble).debug(LOG);
+                logEntry("a listener hangs, and misses news", ensemble).debug(LOG);
             } catch (TimeoutException e) {
-                problem("a listener hangs, the others go on", ensemble).warn(LOG);
+                logEntry("a listener hangs, the others go on", ensemble).warn(LOG);
             } catch (ExecutionException e) {
-                problem("a listener failed, its report is lost", ensemble).log(LOG, Logger.Level.ERROR, e.getCause());
+                logEntry("a listener failed, its report is lost", ensemble).log(LOG, Logger.Level.ERROR, e.getCause());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
 
-        private LogEntry problem(String message, Object ensemble) {
+        private LogEntry logEntry(String message, Object ensemble) {
             return LogEntry.of(message)
                     .with(LogKey.ENSEMBLE, ensemble)
                     .with(LogKey.WHAT, listener.getClass().getSimpleName());

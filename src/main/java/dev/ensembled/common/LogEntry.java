@@ -24,7 +24,7 @@ public record LogEntry(String message, Map<LogKey, String> values) {
         values = Collections.unmodifiableMap(copy);
     }
 
-    /** An entry without values. */
+    /** Creates an entry without values. */
     public static LogEntry of(String message) {
         return new LogEntry(message, Map.of());
     }
@@ -34,15 +34,15 @@ public record LogEntry(String message, Map<LogKey, String> values) {
      * string.
      */
     public LogEntry with(LogKey key, Object value) {
-        Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
-        EnumMap<LogKey, String> all = new EnumMap<>(LogKey.class);
-        all.putAll(values);
-        if (present == null || present.toString().isEmpty()) {
-            all.remove(key);
+        Object unwrappedValue = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        EnumMap<LogKey, String> newValues = new EnumMap<>(LogKey.class);
+        newValues.putAll(values);
+        if (unwrappedValue == null || unwrappedValue.toString().isEmpty()) {
+            newValues.remove(key);
         } else {
-            all.put(key, present.toString());
+            newValues.put(key, unwrappedValue.toString());
         }
-        return new LogEntry(message, all);
+        return new LogEntry(message, newValues);
     }
 
     /** Returns a copy with each value transformed, for example to redact secrets. */
@@ -53,7 +53,7 @@ public record LogEntry(String message, Map<LogKey, String> values) {
                         .collect(Collectors.toMap(Map.Entry::getKey, entry -> change.apply(entry.getValue()))));
     }
 
-    /** The values by key name. */
+    /** Returns the values by key name. */
     public Map<String, String> fields() {
         return values.entrySet().stream()
                 .collect(Collectors.toMap(entry -> entry.getKey().toString(), Map.Entry::getValue));
@@ -88,12 +88,12 @@ public record LogEntry(String message, Map<LogKey, String> values) {
     @Override
     public String toString() {
         return values.entrySet().stream()
-                .map(entry -> " " + entry.getKey() + "=" + quoted(entry.getValue()))
+                .map(entry -> " " + entry.getKey() + "=" + quoteIfNeeded(entry.getValue()))
                 .collect(Collectors.joining("", message, ""));
     }
 
-    private static String quoted(String value) {
-        boolean word = value.chars().noneMatch(c -> c <= ' ' || c == '"' || c == '=' || c == '\\');
-        return word ? value : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    private static String quoteIfNeeded(String value) {
+        boolean isSingleWord = value.chars().noneMatch(c -> c <= ' ' || c == '"' || c == '=' || c == '\\');
+        return isSingleWord ? value : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

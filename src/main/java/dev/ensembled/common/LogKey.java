@@ -20,14 +20,14 @@ public enum LogKey {
     /** The id of a member. */
     MEMBER,
     ROLE,
-    /** Why a member is restarted; several are separated by commas. */
+    /** The comma-separated reasons for a member's restart. */
     REASONS,
     OUTCOME,
     /** The name of a gate. */
     GATE,
     /** The name of the previously closed gate. */
     BEFORE,
-    /** Who opens a gate: servers, controllers or people. */
+    /** What a gate is waiting for: {@code servers}, {@code controllers} or {@code people}. */
     OPENS,
     /** How progress is blocked: retry, wait or stalled. */
     CLASS,

@@ -17,14 +17,14 @@ import java.util.Optional;
 public record MountedFile(String what, Path path) {
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** The content of the file; empty while the file is absent. */
+    /** Returns the content of the file; empty while the file is absent. */
     public Optional<byte[]> content() throws ExplainedException {
         // A dangling link counts as absent too. A Secret mount briefly looks like this while it is updated.
         if (Files.notExists(path)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return Optional.of(checked(in.readNBytes(MAX_BYTES + 1)));
+            return Optional.of(validate(in.readNBytes(MAX_BYTES + 1)));
         } catch (AccessDeniedException e) {
             throw failed(
                     "is not readable: permission denied",
@@ -35,7 +35,7 @@ public record MountedFile(String what, Path path) {
         }
     }
 
-    private byte[] checked(byte[] content) throws ExplainedException {
+    private byte[] validate(byte[] content) throws ExplainedException {
         if (content.length > MAX_BYTES) {
             throw failed("is larger than " + MAX_BYTES / 1024 + " KiB", "Check what is mounted at this path.", null);
         }
@@ -45,7 +45,7 @@ public record MountedFile(String what, Path path) {
         return content;
     }
 
-    /** The content as text, stripped of surrounding whitespace, because most such files end with a newline. */
+    /** Returns the content as text, stripped of surrounding whitespace, because most such files end with a newline. */
     public Optional<String> text() throws ExplainedException {
         return content().map(bytes -> new String(bytes, StandardCharsets.UTF_8).strip());
     }

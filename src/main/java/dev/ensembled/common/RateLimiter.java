@@ -30,11 +30,13 @@ public final class RateLimiter {
     /** Takes a token for a key. Returns zero on success, and otherwise the time until a token is available. */
     public synchronized Duration take(String key) {
         long now = nanoTime.getAsLong();
-        return buckets.computeIfAbsent(key, absent -> new TokenBucket(rate, now))
+        return buckets.computeIfAbsent(key, newKey -> new TokenBucket(rate, now))
                 .take(now);
     }
 
-    /** Hand-written, because a library would need more code and configuration than this. */
+    /**
+     * The bucket for one key. It is hand-written, because a library would need more code and configuration than this.
+     */
     private static final class TokenBucket {
         private final Rate rate;
         private long fullAt;

@@ -36,10 +36,10 @@ public final class Redaction {
 
     /** Registers a secret for redaction. Only the most recent secrets are kept. */
     public static void learn(String user, String secret) {
-        remember(secret);
-        remember(URLEncoder.encode(secret, StandardCharsets.UTF_8));
-        remember(base64(secret));
-        remember(base64(user + ":" + secret));
+        addSecret(secret);
+        addSecret(URLEncoder.encode(secret, StandardCharsets.UTF_8));
+        addSecret(base64(secret));
+        addSecret(base64(user + ":" + secret));
     }
 
     private static String base64(String text) {
@@ -47,7 +47,7 @@ public final class Redaction {
     }
 
     /** Ignores very short values, because masking them would make other text unreadable. */
-    private static void remember(String secret) {
+    private static void addSecret(String secret) {
         if (secret.length() < MIN_SECRET_LENGTH) {
             return;
         }
@@ -60,7 +60,7 @@ public final class Redaction {
         }
     }
 
-    private static List<String> longestFirst() {
+    private static List<String> secretsLongestFirst() {
         synchronized (SECRETS) {
             return SECRETS.stream()
                     .sorted(Comparator.comparingInt(String::length).reversed())
@@ -74,7 +74,7 @@ public final class Redaction {
             return null;
         }
         String result = text;
-        for (String secret : longestFirst()) {
+        for (String secret : secretsLongestFirst()) {
             result = result.replace(secret, MASK);
         }
         result = redactUrls(result);
@@ -84,27 +84,29 @@ public final class Redaction {
 
     private static String redactUrls(String text) {
         StringBuilder result = new StringBuilder();
-        int from = 0;
-        for (int at = text.indexOf("://"); at >= 0; at = text.indexOf("://", from)) {
-            int start = at + "://".length();
+        int position = 0;
+        for (int separatorIndex = text.indexOf("://");
+                separatorIndex >= 0;
+                separatorIndex = text.indexOf("://", position)) {
+            int start = separatorIndex + "://".length();
             int end = endOfUrl(text, start);
-            boolean file = text.startsWith("file", Math.max(0, at - "file".length()));
-            String rest = text.substring(start, end);
-            result.append(text, from, start).append(file ? rest : redactUrl(rest));
-            from = end;
+            boolean isFileUrl = text.startsWith("file", Math.max(0, separatorIndex - "file".length()));
+            String afterScheme = text.substring(start, end);
+            result.append(text, position, start).append(isFileUrl ? afterScheme : redactUrl(afterScheme));
+            position = end;
         }
-        return result.append(text, from, text.length()).toString();
+        return result.append(text, position, text.length()).toString();
     }
 
     private static int endOfUrl(String text, int start) {
         int end = start;
-        while (end < text.length() && !endsUrl(text.charAt(end))) {
+        while (end < text.length() && !isUrlDelimiter(text.charAt(end))) {
             end++;
         }
         return end;
     }
 
-    private static boolean endsUrl(char c) {
+    private static boolean isUrlDelimiter(char c) {
         return Character.isWhitespace(c) || URL_DELIMITERS.indexOf(c) >= 0;
     }
 
@@ -112,12 +114,12 @@ public final class Redaction {
      * Drops everything up to the last @, because a password may contain an unescaped / ? or #. Then drops the query and
      * fragment.
      */
-    private static String redactUrl(String rest) {
-        String address = rest.substring(rest.lastIndexOf('@') + 1);
-        int extra = 0;
-        while (extra < address.length() && address.charAt(extra) != '?' && address.charAt(extra) != '#') {
-            extra++;
+    private static String redactUrl(String afterScheme) {
+        String address = afterScheme.substring(afterScheme.lastIndexOf('@') + 1);
+        int end = 0;
+        while (end < address.length() && address.charAt(end) != '?' && address.charAt(end) != '#') {
+            end++;
         }
-        return address.substring(0, extra);
+        return address.substring(0, end);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 record AcceptedCommitsFile(JsonFile file) implements AcceptedCommits {
 
     /** Returns a source's record. */
-    static AcceptedCommitsFile in(Path directory, String source) {
+    static AcceptedCommitsFile forSource(Path directory, String source) {
         String suffix = source.equals(Origin.DEFAULT_NAME) ? "" : "-" + source;
         return new AcceptedCommitsFile(new JsonFile(
                 directory.toAbsolutePath().resolve("source-history" + suffix + ".json"),

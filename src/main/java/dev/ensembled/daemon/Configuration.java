@@ -37,9 +37,9 @@ record Configuration(
     }
 
     private static Destinations destinations(Settings settings) {
-        Optional<Path> local = settings.platform() == Settings.Kind.LOCAL
+        Optional<Path> localDirectory = settings.platform() == Settings.Kind.LOCAL
                 ? Optional.of(settings.local().dir().resolve("backups"))
                 : Optional.empty();
-        return Destinations.of(settings.backups(), local);
+        return Destinations.of(settings.backups(), localDirectory);
     }
 }

@@ -40,7 +40,7 @@ public class Daemon implements DaemonState {
     private final PlatformRuntime runtime;
     private final Driver driver;
     private final BackupRuns backups;
-    private final PlannedEvents planned;
+    private final PlannedEvents plannedEvents;
     private final Planner planner;
     private final Sources sources;
     private final ForgeReporters forges;
@@ -53,7 +53,7 @@ public class Daemon implements DaemonState {
             PlatformRuntime runtime,
             Driver driver,
             BackupRuns backups,
-            PlannedEvents planned,
+            PlannedEvents plannedEvents,
             Planner planner,
             Sources sources,
             ForgeReporters forges,
@@ -63,7 +63,7 @@ public class Daemon implements DaemonState {
         this.runtime = runtime;
         this.driver = driver;
         this.backups = backups;
-        this.planned = planned;
+        this.plannedEvents = plannedEvents;
         this.planner = planner;
         this.sources = sources;
         this.forges = forges;
@@ -86,17 +86,17 @@ public class Daemon implements DaemonState {
                     .with(LogKey.REASON, configuration.problem())
                     .error(LOG);
             if (isLocal()) {
-                misconfigured().ifPresent(terminal::refuse);
+                configurationError().ifPresent(terminal::refuse);
             }
             return;
         }
-        driver.listen(new Reactions(runtime.store(), sources, planned));
+        driver.listen(new Reactions(runtime.store(), sources, plannedEvents));
         telemetry.start(driver, runtime::apiRequests);
         driver.show(changes);
         if (isLocal()) {
             driver.listen(endpoints);
             endpoints.write();
-            terminal.start(endpoints.web(), endpoints.health(), endpoints::tlsConnectString);
+            terminal.start(endpoints.webUrl(), endpoints.healthUrl(), endpoints::tlsConnectString);
         }
         runtime.watch(driver::changed);
         driver.start(settings.workers());
@@ -116,7 +116,7 @@ public class Daemon implements DaemonState {
         planner.close();
         driver.close();
         backups.close();
-        planned.close();
+        plannedEvents.close();
         // From here on, another replica may take over.
         runtime.leadership().close(driver.atRest());
         runtime.close();
@@ -127,7 +127,7 @@ public class Daemon implements DaemonState {
         return settings.platform() == Settings.Kind.LOCAL;
     }
 
-    private Optional<String> misconfigured() {
+    private Optional<String> configurationError() {
         return configuration.problem().map(reason -> "invalid configuration: " + reason);
     }
 
@@ -138,7 +138,7 @@ public class Daemon implements DaemonState {
 
     @Override
     public Optional<String> problem() {
-        return misconfigured()
+        return configurationError()
                 .or(runtime::problem)
                 .or(() -> runtime.leadership().problem())
                 .or(takeover::problem);

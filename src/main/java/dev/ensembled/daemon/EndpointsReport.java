@@ -28,24 +28,24 @@ public class EndpointsReport implements Driver.Listener {
     }
 
     /** Returns the URL of the web UI. */
-    String web() {
+    String webUrl() {
         return "http://127.0.0.1:" + port + "/";
     }
 
     /** Returns the URL of the health endpoints. */
-    String health() {
-        return web() + "q/health";
+    String healthUrl() {
+        return webUrl() + "q/health";
     }
 
     /** Returns the connect string for TLS clients; empty if the servers have no TLS port. */
     Optional<String> tlsConnectString(EnsembleId id) {
         return runtime.services(id).values().stream()
                 .flatMap(services -> Stream.ofNullable(services.get(ServerTls.PORT_NAME)))
-                .reduce((first, next) -> first + "," + next);
+                .reduce((first, second) -> first + "," + second);
     }
 
     @Override
-    public void seen(EnsembleId id, ReconcileResult latest) {
+    public void seen(EnsembleId id, ReconcileResult latestResult) {
         write();
     }
 
@@ -56,26 +56,27 @@ public class EndpointsReport implements Driver.Listener {
 
     synchronized void write() {
         List<Endpoints.Ensemble> ensembles = driver.latestResults().entrySet().stream()
-                .flatMap(entry -> ensemble(entry.getKey(), entry.getValue()).stream())
+                .flatMap(entry -> toEnsemble(entry.getKey(), entry.getValue()).stream())
                 .toList();
-        runtime.publish(new Endpoints.Content(web(), health(), ensembles));
+        runtime.publish(new Endpoints.Content(webUrl(), healthUrl(), ensembles));
     }
 
-    private Optional<Endpoints.Ensemble> ensemble(EnsembleId id, ReconcileResult latest) {
+    private Optional<Endpoints.Ensemble> toEnsemble(EnsembleId id, ReconcileResult latestResult) {
         Map<Integer, Long> pids = runtime.pids(id);
         Map<Integer, SortedMap<String, String>> services = runtime.services(id);
-        return latest.result()
+        return latestResult
+                .result()
                 .map(result -> new Endpoints.Ensemble(
                         id.namespace(),
                         id.name(),
                         result.observed().connectString(),
                         tlsConnectString(id).orElse(null),
                         result.observed().members().stream()
-                                .map(member -> endpoint(member, pids.get(member.id()), services.get(member.id())))
+                                .map(member -> toEndpoint(member, pids.get(member.id()), services.get(member.id())))
                                 .toList()));
     }
 
-    private static Endpoints.Endpoint endpoint(Member member, Long pid, SortedMap<String, String> services) {
+    private static Endpoints.Endpoint toEndpoint(Member member, Long pid, SortedMap<String, String> services) {
         return new Endpoints.Endpoint(
                 member.id(),
                 member.server().describe(),

@@ -21,7 +21,7 @@ final class FetchSignal {
     /** Some terminals send the signal first, and close only after the shell has exited. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private FetchSignal() {}
 
@@ -30,20 +30,20 @@ final class FetchSignal {
      * direct reference causes a compiler warning that cannot be suppressed.
      */
     static void listen(Runnable fetch) {
-        AtomicBoolean inTerminal = watchTerminal();
+        AtomicBoolean hadTerminal = watchTerminal();
         try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
-            Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            Object relay = Proxy.newProxyInstance(
-                    FetchSignal.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
+            Class<?> signalClass = Class.forName("sun.misc.Signal");
+            Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");
+            Object handlerProxy = Proxy.newProxyInstance(
+                    FetchSignal.class.getClassLoader(), new Class<?>[] {handlerClass}, (proxy, method, arguments) -> {
                         fetch.run();
-                        if (inTerminal.get()) {
+                        if (hadTerminal.get()) {
                             exitIfTerminalCloses();
                         }
                         return null;
                     });
-            Object hangUp = signal.getConstructor(String.class).newInstance("HUP");
-            signal.getMethod("handle", signal, handler).invoke(null, hangUp, relay);
+            Object sighup = signalClass.getConstructor(String.class).newInstance("HUP");
+            signalClass.getMethod("handle", signalClass, handlerClass).invoke(null, sighup, handlerProxy);
         } catch (ReflectiveOperationException e) {
             LogEntry.of("SIGHUP handler not registered; use POST /api/fetch to request a fetch")
                     .with(LogKey.REASON, e)
@@ -56,23 +56,23 @@ final class FetchSignal {
      * SIGHUP then only triggers a fetch.
      */
     private static AtomicBoolean watchTerminal() {
-        AtomicBoolean recent = new AtomicBoolean(hasTerminal());
-        Thread watch = new Thread(
+        AtomicBoolean hadTerminalRecently = new AtomicBoolean(hasTerminal());
+        Thread watcher = new Thread(
                 () -> {
                     try {
                         while (hasTerminal()) {
                             Thread.sleep(CLOSE_DELAY.toMillis());
                         }
                         Thread.sleep(CLOSE_DELAY.toMillis());
-                        recent.set(false);
+                        hadTerminalRecently.set(false);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 },
                 "terminal-watch");
-        watch.setDaemon(true);
-        watch.start();
-        return recent;
+        watcher.setDaemon(true);
+        watcher.start();
+        return hadTerminalRecently;
     }
 
     /** Each signal is handled in its own thread, so waiting here delays no other signal. */
@@ -82,7 +82,7 @@ final class FetchSignal {
             if (System.nanoTime() - deadline > 0) {
                 return;
             }
-            Thread.sleep(POLL.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         LogEntry.of("the terminal was closed, this process ends").info(LOG);
         Quarkus.asyncExit(HANGUP_EXIT_CODE);

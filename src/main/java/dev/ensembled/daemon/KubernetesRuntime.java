@@ -52,7 +52,7 @@ final class KubernetesRuntime implements PlatformRuntime {
 
     KubernetesRuntime(Settings settings, Clock clock) {
         installation = Installation.name(settings);
-        leadership = leadership(settings, clock);
+        leadership = createLeadership(settings, clock);
         client = KubernetesClients.fenced(leadership, requests);
         probe = new ServerProbe(clock);
         cache = new ClusterCache(client, settings.namespaces().orElse(Set.of()));
@@ -67,16 +67,16 @@ final class KubernetesRuntime implements PlatformRuntime {
     }
 
     /** Uses leader election if a Lease is configured; otherwise this is the only replica. */
-    private static Leadership leadership(Settings settings, Clock clock) {
+    private static Leadership createLeadership(Settings settings, Clock clock) {
         return settings.lease()
                 .name()
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
-                .map(lease -> elected(lease, settings, clock))
+                .map(lease -> createLeaseLeadership(lease, settings, clock))
                 .orElseGet(SingleReplicaLeadership::new);
     }
 
-    private static Leadership elected(String lease, Settings settings, Clock clock) {
+    private static Leadership createLeaseLeadership(String lease, Settings settings, Clock clock) {
         String identity = settings.lease()
                 .identity()
                 .map(String::strip)

@@ -40,14 +40,14 @@ final class LocalRuntime implements PlatformRuntime {
     private final LocalToken token;
     private final Path dir;
     private final Leadership leadership = new SingleReplicaLeadership();
-    private volatile Consumer<EnsembleId> changed = id -> {};
+    private volatile Consumer<EnsembleId> changeListener = id -> {};
 
     LocalRuntime(Path dir, Clock clock) throws IOException {
         this.dir = dir;
         probe = new ServerProbe(clock);
         store = new LocalStore(dir, clock);
         endpoints = new Endpoints(dir);
-        platform = LocalPlatform.open(dir, probe, clock, id -> changed.accept(id));
+        platform = LocalPlatform.open(dir, probe, clock, id -> changeListener.accept(id));
         // Lock the directory first: otherwise a second daemon would replace the token before failing to start.
         token = LocalToken.create(dir);
     }
@@ -65,7 +65,7 @@ final class LocalRuntime implements PlatformRuntime {
     /** Only one daemon uses the directory, so one record per source is enough. */
     @Override
     public AcceptedCommits acceptedCommits(String source) {
-        return AcceptedCommitsFile.in(dir, source);
+        return AcceptedCommitsFile.forSource(dir, source);
     }
 
     /** No election is needed, because the directory is locked. */
@@ -101,7 +101,7 @@ final class LocalRuntime implements PlatformRuntime {
 
     @Override
     public void watch(Consumer<EnsembleId> listener) throws IOException {
-        changed = listener;
+        changeListener = listener;
         store.listen(listener);
         platform.resume();
         stopRemovedEnsembles();

@@ -44,7 +44,7 @@ interface PlatformRuntime extends AutoCloseable {
      */
     AcceptedCommits acceptedCommits(String source);
 
-    /** Returns all super user passwords that the ensemble's servers may know, newest first. */
+    /** Returns all super user passwords that the ensemble's servers may accept, newest first. */
     List<String> superPasswords(EnsembleId id);
 
     /** Decides whether this replica may act. */
@@ -53,10 +53,16 @@ interface PlatformRuntime extends AutoCloseable {
     /** Reads the last writes of the previously active replica. Called once, before this replica acts. */
     default void catchUp() {}
 
-    /** Starts watching and keeping servers running. The callback gets each changed ensemble, on any thread. */
-    void watch(Consumer<EnsembleId> changed) throws IOException;
+    /**
+     * Starts watching and keeping servers running. The callback is invoked with each changed ensemble, and may run on
+     * any thread.
+     */
+    void watch(Consumer<EnsembleId> onChange) throws IOException;
 
-    /** Whether the whole store has been read once. Until then, a missing entry means nothing. */
+    /**
+     * Whether the whole store has been read once. Until then, a missing entry does not imply that the ensemble was
+     * removed.
+     */
     default boolean complete() {
         return true;
     }

@@ -22,15 +22,19 @@ record Reactions(EnsembleStore store, Sources sources, PlannedEvents planned) im
     private static final Logger LOG = Logger.getLogger(Reactions.class);
 
     @Override
-    public void seen(EnsembleId id, ReconcileResult latest) {
-        boolean edited = latest.result()
+    public void seen(EnsembleId id, ReconcileResult latestResult) {
+        boolean isEdited = latestResult
+                .result()
                 .flatMap(result -> result.decision().closedGate())
                 .filter(gate -> gate == Gate.EDITED_SPEC)
                 .isPresent();
-        if (edited || removalIsConfirmed(id, latest)) {
+        if (isEdited || isRemovalConfirmed(id, latestResult)) {
             sources.resync();
         }
-        latest.result().filter(result -> latest.failure().isEmpty()).ifPresent(result -> planned.seen(id, result));
+        latestResult
+                .result()
+                .filter(result -> latestResult.failure().isEmpty())
+                .ifPresent(result -> planned.seen(id, result));
     }
 
     @Override
@@ -39,15 +43,16 @@ record Reactions(EnsembleStore store, Sources sources, PlannedEvents planned) im
     }
 
     /** Whether the user has confirmed a pending removal. */
-    private boolean removalIsConfirmed(EnsembleId id, ReconcileResult latest) {
-        Optional<String> commit = latest.result()
+    private boolean isRemovalConfirmed(EnsembleId id, ReconcileResult latestResult) {
+        Optional<String> commit = latestResult
+                .result()
                 .flatMap(result -> Optional.ofNullable(result.status().source()))
                 .flatMap(source -> Optional.ofNullable(source.removal()))
                 .map(PendingRemoval::commit);
         try {
             return commit.isPresent()
                     && store.get(id)
-                            .flatMap(accepted -> accepted.requests().confirmedRemoval())
+                            .flatMap(ensemble -> ensemble.requests().confirmedRemoval())
                             .filter(commit.get()::equals)
                             .isPresent();
         } catch (RetryLaterException e) {

@@ -31,7 +31,7 @@ final class Takeover implements Leadership.Listener {
     private static final long RETRY_MILLIS = 1000;
 
     /** EX_TEMPFAIL from sysexits. The kubelet restarts the container. */
-    private static final int LEADERSHIP_LOST = 75;
+    private static final int LEADERSHIP_LOST_EXIT_CODE = 75;
 
     private final PlatformRuntime runtime;
     private final Driver driver;
@@ -65,10 +65,13 @@ final class Takeover implements Leadership.Listener {
         thread.start();
     }
 
-    /** A process is active only once. Its state may now be stale, so it exits and a new process starts afresh. */
+    /**
+     * A process is active only once. After losing leadership its state may be stale, so it exits and is replaced by a
+     * new process.
+     */
     @Override
     public void lost() {
-        Quarkus.asyncExit(LEADERSHIP_LOST);
+        Quarkus.asyncExit(LEADERSHIP_LOST_EXIT_CODE);
     }
 
     @Override
@@ -106,13 +109,13 @@ final class Takeover implements Leadership.Listener {
     }
 
     /** Logs a repeated reason only once. */
-    private void reportDelay(String reason, Throwable bug) {
-        Optional<String> current = Optional.of("cannot take over yet: " + DisplayText.sentences(reason));
-        if (!problem.equals(current)) {
+    private void reportDelay(String reason, Throwable cause) {
+        Optional<String> newProblem = Optional.of("cannot take over yet: " + DisplayText.sentences(reason));
+        if (!problem.equals(newProblem)) {
             LogEntry.of("cannot take over yet, retrying")
                     .with(LogKey.REASON, reason)
-                    .log(LOG, Logger.Level.WARN, bug);
+                    .log(LOG, Logger.Level.WARN, cause);
         }
-        problem = current;
+        problem = newProblem;
     }
 }

@@ -38,24 +38,24 @@ public final class Driver implements AutoCloseable {
 
     private final ReconcileCycle cycle;
     private final EnsembleStore store;
-    private final RequeuePolicy requeue;
+    private final RequeuePolicy requeuePolicy;
     private final Clock clock;
     private final WorkQueue<EnsembleId> queue = new WorkQueue<>(System::nanoTime);
     private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_BACKOFF, MAX_BACKOFF, new Random());
     private final FailedCycles failures;
-    private final PerEnsemble<Integer> staleInARow;
+    private final PerEnsemble<Integer> consecutiveStaleCounts;
     private final PerEnsemble<ReconcileResult> latestResults;
     private final Workers workers;
     private final Listeners<Listener> listeners = new Listeners<>();
     private final Listeners<Listener> views = new Listeners<>();
     private final Consumer<EnsembleId> onRemoved;
     private volatile Instant lastResync;
-    private volatile boolean leads;
+    private volatile boolean isLeader;
 
     /** Notified shortly after each cycle, in order. A cycle never waits for a listener or fails because of one. */
     public interface Listener {
         /** Called when a cycle has finished, with a result or a failure. */
-        void seen(EnsembleId id, ReconcileResult latest);
+        void seen(EnsembleId id, ReconcileResult latestResult);
 
         /** Called when the store does not contain the ensemble, or no longer does. */
         void gone(EnsembleId id);
@@ -70,16 +70,16 @@ public final class Driver implements AutoCloseable {
     public Driver(
             ReconcileCycle cycle,
             EnsembleStore store,
-            RequeuePolicy requeue,
+            RequeuePolicy requeuePolicy,
             Clock clock,
             Consumer<EnsembleId> onRemoved) {
         this.cycle = cycle;
         this.store = store;
-        this.requeue = requeue;
+        this.requeuePolicy = requeuePolicy;
         this.clock = clock;
         this.onRemoved = onRemoved;
         this.failures = new FailedCycles(store.inMemory());
-        this.staleInARow = store.inMemory().perEnsemble();
+        this.consecutiveStaleCounts = store.inMemory().perEnsemble();
         this.latestResults = store.inMemory().perEnsemble();
         this.workers = new Workers(clock);
     }
@@ -105,14 +105,14 @@ public final class Driver implements AutoCloseable {
 
     /** Makes this replica active. Until then, the driver only observes what the active replica does. */
     public void lead() {
-        leads = true;
+        isLeader = true;
         latestResults.keySet().forEach(this::changed);
         scheduleAll();
     }
 
     /** Whether the driver acts. This lags behind the election, because the winner first reads the whole store. */
     public boolean leads() {
-        return leads;
+        return isLeader;
     }
 
     /** Schedules a cycle for an ensemble that changed. */
@@ -121,118 +121,127 @@ public final class Driver implements AutoCloseable {
     }
 
     private void workOnce() throws InterruptedException {
-        Optional<EnsembleId> taken = queue.take(POLL_TIMEOUT);
-        if (taken.isPresent()) {
-            EnsembleId id = taken.get();
+        Optional<EnsembleId> nextId = queue.take(POLL_TIMEOUT);
+        if (nextId.isPresent()) {
+            EnsembleId id = nextId.get();
             try {
-                workers.busy(() -> work(id));
+                workers.runAsBusy(() -> reconcile(id));
             } finally {
                 queue.done(id);
             }
         }
     }
 
-    private void work(EnsembleId id) {
+    private void reconcile(EnsembleId id) {
         long startNanos = System.nanoTime();
-        boolean active = leads;
+        boolean active = isLeader;
         try {
             Optional<ReconcileCycle.Result> result = active ? cycle.run(id) : cycle.follow(id);
             if (result.isEmpty()) {
                 if (active) {
                     onRemoved.accept(id);
                 }
-                report(active, id, listener -> listener.gone(id));
+                notifyListeners(active, id, listener -> listener.gone(id));
                 return;
             }
-            failures.success(id);
-            ReconcileResult latest = ReconcileResult.of(
-                    Optional.ofNullable(latestResults.get(id)), result.get(), clock.instant(), since(startNanos));
-            publish(active, id, latest);
-            RequeuePolicy policy = requeue.inFleetOf(latestResults.size());
-            queue.add(id, active ? nextDelay(policy, id, result.get(), latest) : policy.following(result.get()));
+            failures.recordSuccess(id);
+            ReconcileResult latestResult = ReconcileResult.of(
+                    Optional.ofNullable(latestResults.get(id)),
+                    result.get(),
+                    clock.instant(),
+                    elapsedSince(startNanos));
+            publish(active, id, latestResult);
+            RequeuePolicy policy = requeuePolicy.scaleToFleet(latestResults.size());
+            queue.add(
+                    id, active ? nextDelay(policy, id, result.get(), latestResult) : policy.standbyDelay(result.get()));
         } catch (WriteConflictException e) {
-            decideAgain(active, id, e, since(startNanos));
+            handleConflict(active, id, e, elapsedSince(startNanos));
         } catch (RetryLaterException e) {
-            retry(active, id, blocked(e), null, since(startNanos));
+            retry(active, id, toWaitDecision(e), null, elapsedSince(startNanos));
         } catch (RuntimeException | Error e) {
-            // Catch errors too. Otherwise this ensemble would terminate one worker after the other, until none is left.
+            // Catch errors too. Otherwise this ensemble would terminate the workers one by one until none is left.
             String reason = "unexpected error, please report it with the daemon's log: " + e;
             retry(
                     active,
                     id,
                     new Decision.Stalled(Gate.CYCLE_FAILED, DisplayText.sentences(reason)),
                     e,
-                    since(startNanos));
+                    elapsedSince(startNanos));
         }
     }
 
     /**
-     * Returns the delay until the next cycle. A step with a failed precondition is decided again immediately, and with
-     * backoff if that repeats.
+     * Returns the delay until the next cycle. After a failed precondition, the cycle is retried immediately, and with
+     * backoff if the failure repeats.
      */
     private Duration nextDelay(
-            RequeuePolicy policy, EnsembleId id, ReconcileCycle.Result result, ReconcileResult latest) {
+            RequeuePolicy policy, EnsembleId id, ReconcileCycle.Result result, ReconcileResult latestResult) {
         Instant now = clock.instant();
-        Duration blocked = latest.heldSince()
+        Duration blockedDuration = latestResult
+                .heldSince()
                 .map(since -> Duration.between(since, now))
                 .filter(time -> !time.isNegative())
                 .orElse(Duration.ZERO);
-        Duration usual = policy.after(result, blocked, now);
+        Duration defaultDelay = policy.after(result, blockedDuration, now);
         if (result.outcome().filter(Outcome::isStale).isEmpty()) {
-            staleInARow.remove(id);
-            return usual;
+            consecutiveStaleCounts.remove(id);
+            return defaultDelay;
         }
-        int repeated = staleInARow.merge(id, 1, Integer::sum) - 1;
-        return repeated == 0 ? usual : backoff.after(repeated);
+        int repeatCount = consecutiveStaleCounts.merge(id, 1, Integer::sum) - 1;
+        return repeatCount == 0 ? defaultDelay : backoff.after(repeatCount);
     }
 
-    /** A conflict with a different writer is not a failure, unless it repeats. */
-    private void decideAgain(boolean active, EnsembleId id, WriteConflictException conflict, Duration took) {
-        if (failures.any(id)) {
-            retry(active, id, blocked(conflict), null, took);
+    /** Requeues an ensemble after a write conflict. A conflict is reported as a failure only if it repeats. */
+    private void handleConflict(boolean active, EnsembleId id, WriteConflictException conflict, Duration elapsed) {
+        if (failures.hasFailures(id)) {
+            retry(active, id, toWaitDecision(conflict), null, elapsed);
         } else {
-            queue.add(id, backoff.after(failures.conflict(id, String.valueOf(conflict.getMessage()))));
+            queue.add(id, backoff.after(failures.recordConflict(id, String.valueOf(conflict.getMessage()))));
         }
     }
 
-    private static Decision blocked(RetryLaterException failure) {
+    private static Decision toWaitDecision(RetryLaterException failure) {
         return new Decision.Wait(
                 failure.gate(), DisplayText.sentences(String.valueOf(failure.getMessage())), Optional.empty());
     }
 
     /** Reports the failure, and schedules a retry with backoff. */
-    private void retry(boolean active, EnsembleId id, Decision blocked, Throwable bug, Duration took) {
-        int inARow = failures.failure(id, blocked.reason(), bug);
-        Optional<ReconcileResult> before = Optional.ofNullable(latestResults.get(id));
-        Optional<ReconcileCycle.Result> last = before.flatMap(ReconcileResult::result);
-        Optional<ReconcileCycle.Result> known = active ? failed(id, blocked, inARow > 1, last) : last;
-        publish(active, id, ReconcileResult.failed(before, known, blocked.reason(), clock.instant(), took));
-        queue.add(id, backoff.after(inARow));
+    private void retry(boolean active, EnsembleId id, Decision decision, Throwable unexpectedError, Duration elapsed) {
+        int failureCount = failures.recordFailure(id, decision.reason(), unexpectedError);
+        Optional<ReconcileResult> previousResult = Optional.ofNullable(latestResults.get(id));
+        Optional<ReconcileCycle.Result> lastCycle = previousResult.flatMap(ReconcileResult::result);
+        Optional<ReconcileCycle.Result> knownCycle =
+                active ? reportFailure(id, decision, failureCount > 1, lastCycle) : lastCycle;
+        publish(
+                active,
+                id,
+                ReconcileResult.failed(previousResult, knownCycle, decision.reason(), clock.instant(), elapsed));
+        queue.add(id, backoff.after(failureCount));
     }
 
-    private Optional<ReconcileCycle.Result> failed(
-            EnsembleId id, Decision blocked, boolean repeated, Optional<ReconcileCycle.Result> last) {
+    private Optional<ReconcileCycle.Result> reportFailure(
+            EnsembleId id, Decision decision, boolean isRepeated, Optional<ReconcileCycle.Result> lastCycle) {
         try {
-            return cycle.fail(id, blocked, repeated, last).or(() -> last);
+            return cycle.fail(id, decision, isRepeated, lastCycle).or(() -> lastCycle);
         } catch (RuntimeException | Error e) {
             LogEntry.of("cannot report the failure in the status of the ensemble")
                     .with(LogKey.ENSEMBLE, id)
                     .with(LogKey.REASON, e.toString())
                     .debug(LOG);
-            return last;
+            return lastCycle;
         }
     }
 
-    private static Duration since(long nanos) {
+    private static Duration elapsedSince(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    private void publish(boolean active, EnsembleId id, ReconcileResult latest) {
-        latestResults.put(id, latest);
-        report(active, id, listener -> listener.seen(id, latest));
+    private void publish(boolean active, EnsembleId id, ReconcileResult latestResult) {
+        latestResults.put(id, latestResult);
+        notifyListeners(active, id, listener -> listener.seen(id, latestResult));
     }
 
-    private void report(boolean active, EnsembleId id, Consumer<Listener> notification) {
+    private void notifyListeners(boolean active, EnsembleId id, Consumer<Listener> notification) {
         if (active) {
             listeners.publish(id, notification);
         }
@@ -241,7 +250,7 @@ public final class Driver implements AutoCloseable {
 
     private void scheduleAll() {
         try {
-            store.list().forEach(accepted -> queue.addUnlessPending(accepted.id()));
+            store.list().forEach(ensemble -> queue.addUnlessPending(ensemble.id()));
             store.unreadable().forEach(queue::addUnlessPending);
         } catch (RuntimeException e) {
             LogEntry.of("cannot list the store")
@@ -253,7 +262,7 @@ public final class Driver implements AutoCloseable {
     private void resyncOnce() throws InterruptedException {
         scheduleAll();
         lastResync = clock.instant();
-        Thread.sleep(requeue.settled().toMillis());
+        Thread.sleep(requeuePolicy.settled().toMillis());
     }
 
     /** Returns the latest result of each ensemble, ordered by name. */
@@ -278,11 +287,11 @@ public final class Driver implements AutoCloseable {
      */
     public Optional<String> wedged(Duration limitPerCycle) {
         Instant limit = clock.instant().minus(limitPerCycle);
-        return workers.busySinceBefore(limit)
-                .map(busy -> busy.getKey() + " has been in one reconcile cycle since " + busy.getValue())
+        return workers.findBusySince(limit)
+                .map(worker -> worker.getKey() + " has been in one reconcile cycle since " + worker.getValue())
                 .or(() -> Optional.ofNullable(lastResync)
-                        .filter(last -> last.isBefore(limit.minus(requeue.settled())))
-                        .map(last -> "no resync since " + last));
+                        .filter(resyncTime -> resyncTime.isBefore(limit.minus(requeuePolicy.settled())))
+                        .map(resyncTime -> "no resync since " + resyncTime));
     }
 
     /** Whether all cycles have stopped after {@link #close}. */

@@ -30,46 +30,46 @@ final class FailedCycles {
     private record Streak(int length, Optional<String> reason) {}
 
     /** Whether an ensemble's last cycle failed. */
-    boolean any(EnsembleId id) {
+    boolean hasFailures(EnsembleId id) {
         return streaks.containsKey(id);
     }
 
     /** Records a cycle that conflicted with a different writer; returns the number of consecutive failures. */
-    int conflict(EnsembleId id, String reason) {
+    int recordConflict(EnsembleId id, String reason) {
         LogEntry.of("state changed meanwhile, deciding again")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.CLASS, "conflict")
                 .with(LogKey.REASON, reason)
                 .info(LOG);
-        return add(id, streaks.getOrDefault(id, NONE).reason());
+        return extendStreak(id, streaks.getOrDefault(id, NONE).reason());
     }
 
     /**
      * Records a failed cycle; returns the number of consecutive failures.
      *
-     * @param bug logged with its stack trace; null for an expected failure
+     * @param unexpectedError logged with its stack trace; null for an expected failure
      */
-    int failure(EnsembleId id, String reason, Throwable bug) {
+    int recordFailure(EnsembleId id, String reason, Throwable unexpectedError) {
         if (!streaks.getOrDefault(id, NONE).reason().equals(Optional.of(reason))) {
             LogEntry.of("reconcile cycle failed")
                     .with(LogKey.ENSEMBLE, id)
                     .with(LogKey.CLASS, "retry")
                     .with(LogKey.REASON, reason)
-                    .log(LOG, bug == null ? Logger.Level.WARN : Logger.Level.ERROR, bug);
+                    .log(LOG, unexpectedError == null ? Logger.Level.WARN : Logger.Level.ERROR, unexpectedError);
         }
-        return add(id, Optional.of(reason));
+        return extendStreak(id, Optional.of(reason));
     }
 
-    private int add(EnsembleId id, Optional<String> reason) {
+    private int extendStreak(EnsembleId id, Optional<String> reason) {
         int length = streaks.getOrDefault(id, NONE).length() + 1;
         streaks.put(id, new Streak(length, reason));
         return length;
     }
 
     /** Records a successful cycle, which resets the count. */
-    void success(EnsembleId id) {
-        Streak ended = streaks.remove(id);
-        if (ended != null && ended.reason().isPresent()) {
+    void recordSuccess(EnsembleId id) {
+        Streak endedStreak = streaks.remove(id);
+        if (endedStreak != null && endedStreak.reason().isPresent()) {
             LogEntry.of("reconcile cycle succeeds again")
                     .with(LogKey.ENSEMBLE, id)
                     .info(LOG);

@@ -28,56 +28,60 @@ public record ReconcileResult(
         Optional<Instant> heldSince) {
 
     /** Creates an ensemble's first result, from a successful cycle that just finished. */
-    public static ReconcileResult of(ReconcileCycle.Result result, Instant now, Duration took) {
-        return of(Optional.empty(), result, now, took);
+    public static ReconcileResult of(ReconcileCycle.Result result, Instant now, Duration elapsed) {
+        return of(Optional.empty(), result, now, elapsed);
     }
 
     /** Creates the result of a successful cycle that just finished, given the previous result. */
     static ReconcileResult of(
-            Optional<ReconcileResult> before, ReconcileCycle.Result result, Instant now, Duration took) {
+            Optional<ReconcileResult> previousResult, ReconcileCycle.Result result, Instant now, Duration elapsed) {
         Optional<Gate> gate = result.decision().closedGate();
-        Optional<Instant> heldSince = gate.map(closed -> before.filter(latest -> latest.heldBy(closed))
+        Optional<Instant> heldSince = gate.map(closedGate -> previousResult
+                .filter(previous -> previous.isBlockedBy(closedGate))
                 .flatMap(ReconcileResult::heldSince)
                 .orElse(now));
-        return new ReconcileResult(Optional.of(result), Optional.empty(), now, now, Optional.of(now), took, heldSince);
+        return new ReconcileResult(
+                Optional.of(result), Optional.empty(), now, now, Optional.of(now), elapsed, heldSince);
     }
 
-    private boolean heldBy(Gate gate) {
-        return result.flatMap(last -> last.decision().closedGate())
+    private boolean isBlockedBy(Gate gate) {
+        return result.flatMap(cycleResult -> cycleResult.decision().closedGate())
                 .filter(gate::equals)
                 .isPresent();
     }
 
     /**
-     * Returns why the cycles fail, unless the result's status already says so. It does not if this replica is on
-     * standby, or could not read the store.
+     * Returns why the cycles are failing, unless the result's status already reports it. The status lacks the reason if
+     * this replica is on standby, or could not read the store.
      */
     public Optional<String> unreportedFailure() {
-        return failure.filter(reason ->
-                result.filter(last -> last.decision().reason().equals(reason)).isEmpty());
+        return failure.filter(reason -> result.filter(
+                        cycleResult -> cycleResult.decision().reason().equals(reason))
+                .isEmpty());
     }
 
     /**
      * Creates the result of a cycle that just failed, given the previous result, if any.
      *
-     * @param known the last known state of the ensemble
+     * @param lastKnownResult the last known state of the ensemble
      */
     public static ReconcileResult failed(
-            Optional<ReconcileResult> before,
-            Optional<ReconcileCycle.Result> known,
+            Optional<ReconcileResult> previousResult,
+            Optional<ReconcileCycle.Result> lastKnownResult,
             String failure,
             Instant now,
-            Duration took) {
-        Instant since = before.filter(latest -> latest.failure().isPresent())
+            Duration elapsed) {
+        Instant since = previousResult
+                .filter(previous -> previous.failure().isPresent())
                 .map(ReconcileResult::since)
                 .orElse(now);
         return new ReconcileResult(
-                known,
+                lastKnownResult,
                 Optional.of(failure),
                 since,
                 now,
-                before.flatMap(ReconcileResult::succeeded),
-                took,
-                before.flatMap(ReconcileResult::heldSince));
+                previousResult.flatMap(ReconcileResult::succeeded),
+                elapsed,
+                previousResult.flatMap(ReconcileResult::heldSince));
     }
 }

@@ -29,36 +29,36 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
      * Scales the policy to a fleet: the more ensembles there are, the less often each settled one is polled, so that
      * they do not keep the process busy.
      */
-    RequeuePolicy inFleetOf(int ensembles) {
+    RequeuePolicy scaleToFleet(int ensembles) {
         return new RequeuePolicy(rolling, blocked, max(settled, PER_SETTLED_ENSEMBLE.multipliedBy(ensembles)));
     }
 
     /** Returns the interval for a standby replica. It can be long, because the active replica reports its changes. */
-    Duration following(ReconcileCycle.Result result) {
+    Duration standbyDelay(ReconcileCycle.Result result) {
         return result.status().isTrue("Ready") ? settled : blocked;
     }
 
     /**
      * Returns the time until the next cycle.
      *
-     * @param held how long the same gate has been closed; zero if no gate is closed
+     * @param blockedDuration how long the same gate has been closed; zero if no gate is closed
      */
-    Duration after(ReconcileCycle.Result result, Duration held, Instant now) {
-        Duration proportional = held.dividedBy(WAIT_DIVISOR);
+    Duration after(ReconcileCycle.Result result, Duration blockedDuration, Instant now) {
+        Duration proportionalDelay = blockedDuration.dividedBy(WAIT_DIVISOR);
         return result.decision().accept(new Decision.Visitor<>() {
             @Override
             public Duration visit(Decision.Act act) {
-                return afterStep(result);
+                return delayAfterStep(result);
             }
 
             @Override
             public Duration visit(Decision.Wait wait) {
-                return during(wait, proportional, now);
+                return delayForWait(wait, proportionalDelay, now);
             }
 
             @Override
             public Duration visit(Decision.Stalled stalled) {
-                return atMostSettled(max(blocked, proportional));
+                return capAtSettled(max(blocked, proportionalDelay));
             }
 
             @Override
@@ -73,16 +73,16 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
         });
     }
 
-    private Duration during(Decision.Wait wait, Duration proportional, Instant now) {
-        Duration untilOpen = wait.until()
+    private Duration delayForWait(Decision.Wait wait, Duration proportionalDelay, Instant now) {
+        Duration timeUntilOpen = wait.until()
                 .map(until -> Duration.between(now, until).plusMillis(1))
-                .filter(left -> !left.isNegative())
+                .filter(remainingTime -> !remainingTime.isNegative())
                 .orElse(settled);
-        Duration usual = atMostSettled(max(usual(wait.gate().waitsFor()), proportional));
-        return untilOpen.compareTo(usual) < 0 ? untilOpen : usual;
+        Duration defaultDelay = capAtSettled(max(baseInterval(wait.gate().waitsFor()), proportionalDelay));
+        return timeUntilOpen.compareTo(defaultDelay) < 0 ? timeUntilOpen : defaultDelay;
     }
 
-    private Duration atMostSettled(Duration time) {
+    private Duration capAtSettled(Duration time) {
         return time.compareTo(settled) < 0 ? time : settled;
     }
 
@@ -90,7 +90,7 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
         return first.compareTo(second) < 0 ? second : first;
     }
 
-    private Duration usual(WaitsFor waitsFor) {
+    private Duration baseInterval(WaitsFor waitsFor) {
         return switch (waitsFor) {
             case SERVERS -> rolling;
             case CONTROLLERS -> blocked;
@@ -98,7 +98,7 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
         };
     }
 
-    private Duration afterStep(ReconcileCycle.Result result) {
+    private Duration delayAfterStep(ReconcileCycle.Result result) {
         return result.outcome()
                 .map(outcome -> outcome.accept(new Outcome.Visitor<Duration>() {
                     @Override

@@ -22,17 +22,20 @@ import java.util.function.LongSupplier;
  */
 final class WorkQueue<K> {
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final LongSupplier nanos;
-    private final Map<K, Long> due = new HashMap<>();
-    private final PriorityQueue<Entry<K>> order = new PriorityQueue<>();
-    private final Set<K> busy = new HashSet<>();
+    private final Condition queueChanged = lock.newCondition();
+    private final LongSupplier nanoClock;
+    private final Map<K, Long> dueTimes = new HashMap<>();
+    private final PriorityQueue<Entry<K>> schedule = new PriorityQueue<>();
+    private final Set<K> keysInProgress = new HashSet<>();
 
-    WorkQueue(LongSupplier nanos) {
-        this.nanos = nanos;
+    WorkQueue(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
     }
 
-    /** A key with the due time that it was added with; obsolete once {@link #due} has a different time for the key. */
+    /**
+     * A key and the due time that it was added with. The entry is obsolete once {@link #dueTimes} has a different time
+     * for the key.
+     */
     private record Entry<K>(K key, long at) implements Comparable<Entry<K>> {
         @Override
         public int compareTo(Entry<K> other) {
@@ -41,15 +44,15 @@ final class WorkQueue<K> {
     }
 
     /** Makes a key due after a delay, unless it is already due earlier. */
-    void add(K key, Duration after) {
-        long at = nanos.getAsLong() + after.toNanos();
+    void add(K key, Duration delay) {
+        long dueTime = nanoClock.getAsLong() + delay.toNanos();
         lock.lock();
         try {
-            Long before = due.get(key);
-            if (before == null || at - before < 0) {
-                due.put(key, at);
-                order.add(new Entry<>(key, at));
-                changed.signalAll();
+            Long previousDueTime = dueTimes.get(key);
+            if (previousDueTime == null || dueTime - previousDueTime < 0) {
+                dueTimes.put(key, dueTime);
+                schedule.add(new Entry<>(key, dueTime));
+                queueChanged.signalAll();
             }
         } finally {
             lock.unlock();
@@ -60,7 +63,7 @@ final class WorkQueue<K> {
     void addUnlessPending(K key) {
         lock.lock();
         try {
-            if (!due.containsKey(key) && !busy.contains(key)) {
+            if (!dueTimes.containsKey(key) && !keysInProgress.contains(key)) {
                 add(key, Duration.ZERO);
             }
         } finally {
@@ -74,17 +77,18 @@ final class WorkQueue<K> {
      * @return empty if no key became due before the timeout
      */
     Optional<K> take(Duration timeout) throws InterruptedException {
-        long until = nanos.getAsLong() + timeout.toNanos();
+        long deadline = nanoClock.getAsLong() + timeout.toNanos();
         lock.lockInterruptibly();
         try {
             while (true) {
-                long now = nanos.getAsLong();
+                long now = nanoClock.getAsLong();
                 Optional<K> key = pollDue(now);
-                if (key.isPresent() || until - now <= 0) {
+                if (key.isPresent() || deadline - now <= 0) {
                     return key;
                 }
-                long next = order.isEmpty() ? until : Math.min(order.peek().at() - now, until - now) + now;
-                changed.await(Math.max(next - now, 1), TimeUnit.NANOSECONDS);
+                long wakeUpTime =
+                        schedule.isEmpty() ? deadline : Math.min(schedule.peek().at() - now, deadline - now) + now;
+                queueChanged.await(Math.max(wakeUpTime - now, 1), TimeUnit.NANOSECONDS);
             }
         } finally {
             lock.unlock();
@@ -103,26 +107,27 @@ final class WorkQueue<K> {
     Waiting waiting() {
         lock.lock();
         try {
-            long now = nanos.getAsLong();
-            long[] late = due.values().stream()
-                    .mapToLong(at -> now - at)
+            long now = nanoClock.getAsLong();
+            long[] overdueNanos = dueTimes.values().stream()
+                    .mapToLong(dueTime -> now - dueTime)
                     .filter(nanosLate -> nanosLate >= 0)
                     .toArray();
             return new Waiting(
-                    late.length, Duration.ofNanos(Arrays.stream(late).max().orElse(0)));
+                    overdueNanos.length,
+                    Duration.ofNanos(Arrays.stream(overdueNanos).max().orElse(0)));
         } finally {
             lock.unlock();
         }
     }
 
     private Optional<K> pollDue(long now) {
-        while (!order.isEmpty() && order.peek().at() - now <= 0) {
-            Entry<K> entry = order.poll();
-            Long at = due.get(entry.key());
-            boolean current = at != null && at == entry.at();
-            if (current && !busy.contains(entry.key())) {
-                due.remove(entry.key());
-                busy.add(entry.key());
+        while (!schedule.isEmpty() && schedule.peek().at() - now <= 0) {
+            Entry<K> entry = schedule.poll();
+            Long dueTime = dueTimes.get(entry.key());
+            boolean isCurrent = dueTime != null && dueTime == entry.at();
+            if (isCurrent && !keysInProgress.contains(entry.key())) {
+                dueTimes.remove(entry.key());
+                keysInProgress.add(entry.key());
                 return Optional.of(entry.key());
             }
         }
@@ -133,12 +138,12 @@ final class WorkQueue<K> {
     void done(K key) {
         lock.lock();
         try {
-            busy.remove(key);
-            Long at = due.get(key);
-            if (at != null) { // The key's entry may have been skipped while a worker had it.
-                order.add(new Entry<>(key, at));
+            keysInProgress.remove(key);
+            Long dueTime = dueTimes.get(key);
+            if (dueTime != null) { // The key's entry may have been skipped while a worker had it.
+                schedule.add(new Entry<>(key, dueTime));
             }
-            changed.signalAll();
+            queueChanged.signalAll();
         } finally {
             lock.unlock();
         }

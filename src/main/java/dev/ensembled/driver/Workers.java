@@ -46,7 +46,7 @@ final class Workers implements AutoCloseable {
     }
 
     /** Runs the part of a task that has to finish promptly, and marks the thread as busy meanwhile. */
-    void busy(Runnable work) {
+    void runAsBusy(Runnable work) {
         busySince.put(Thread.currentThread(), clock.instant());
         try {
             work.run();
@@ -56,10 +56,10 @@ final class Workers implements AutoCloseable {
     }
 
     /** Returns the name of a thread that has been busy since before the given time, and when it became busy. */
-    Optional<Map.Entry<String, Instant>> busySinceBefore(Instant limit) {
+    Optional<Map.Entry<String, Instant>> findBusySince(Instant limit) {
         return busySince.entrySet().stream()
-                .filter(busy -> busy.getValue().isBefore(limit))
-                .map(busy -> Map.entry(busy.getKey().getName(), busy.getValue()))
+                .filter(entry -> entry.getValue().isBefore(limit))
+                .map(entry -> Map.entry(entry.getKey().getName(), entry.getValue()))
                 .findFirst();
     }
 

@@ -56,14 +56,14 @@ public final class ForgeReporter implements AutoCloseable {
     private final Optional<PullRequestPlans> plans;
     private final Thread thread;
     private volatile boolean closed;
-    private volatile boolean hinted = true;
+    private volatile boolean hintPending = true;
     private volatile Optional<Failure> failure = Optional.empty();
-    private volatile int waiting;
+    private volatile int queueSize;
     private String plannedBase = "";
     private Instant plansNotBefore = Instant.MIN;
-    private Instant plansAt = Instant.MIN;
+    private Instant nextPlanTime = Instant.MIN;
     private Instant requestsNotBefore = Instant.MIN;
-    private int failures;
+    private int failureCount;
 
     /**
      * The daemon state that is reported.
@@ -120,7 +120,7 @@ public final class ForgeReporter implements AutoCloseable {
 
     /** Signals that a pull request was opened or changed. */
     public void pullRequestsChanged() {
-        hinted = true;
+        hintPending = true;
     }
 
     /** Returns why the last request failed; empty if it succeeded. */
@@ -130,14 +130,14 @@ public final class ForgeReporter implements AutoCloseable {
 
     /** Returns the number of queued comments and statuses. */
     public int waiting() {
-        return waiting;
+        return queueSize;
     }
 
     private void run() {
         while (!closed) {
             try {
                 report();
-                waiting = queue.size();
+                queueSize = queue.size();
                 Thread.sleep(TICK.toMillis());
             } catch (InterruptedException e) {
                 return;
@@ -156,17 +156,18 @@ public final class ForgeReporter implements AutoCloseable {
             return;
         }
         try {
-            boolean requested = queue.isDue();
+            boolean requestSent = queue.isDue();
             // Send first, because planning takes a while.
             Optional<ForgeFailedException> rejection = queue.send(forge);
-            if (git.commit().isPresent() && plansAreDue(git.commit().get().id(), now)) {
+            if (git.commit().isPresent() && shouldPlan(git.commit().get().id(), now)) {
                 plan(git.commit().get().id(), now);
-                requested = true;
+                requestSent = true;
             }
-            if (requested) {
-                failures = 0;
-                failure =
-                        rejection.or(queue::rejection).map(rejected -> failure(rejected.getMessage(), rejected.toDo()));
+            if (requestSent) {
+                failureCount = 0;
+                failure = rejection
+                        .or(queue::rejection)
+                        .map(exception -> newFailure(exception.getMessage(), exception.toDo()));
             }
         } catch (ForgeFailedException e) {
             recordFailure(e.getMessage(), e.toDo(), e.retryAfter());
@@ -177,38 +178,40 @@ public final class ForgeReporter implements AutoCloseable {
         }
     }
 
-    private boolean plansAreDue(String base, Instant now) {
-        boolean due = plans.isPresent() && (hinted || !base.equals(plannedBase) || !now.isBefore(plansAt));
-        return due && !now.isBefore(plansNotBefore) && queue.untried() < PullRequestPlans.MAX_PLANS;
+    private boolean shouldPlan(String base, Instant now) {
+        boolean due = plans.isPresent() && (hintPending || !base.equals(plannedBase) || !now.isBefore(nextPlanTime));
+        return due && !now.isBefore(plansNotBefore) && queue.countUnattempted() < PullRequestPlans.MAX_PLANS;
     }
 
     private void plan(String base, Instant now) throws ForgeFailedException, InterruptedException {
         plansNotBefore = now.plus(MINIMUM_GAP);
-        hinted = false;
-        boolean more = true;
+        hintPending = false;
+        boolean morePlansDue = true;
         try {
-            more = plans.orElseThrow().update(forge, base);
+            morePlansDue = plans.orElseThrow().update(forge, base);
             plannedBase = base;
-            plansAt = now.plus(interval);
+            nextPlanTime = now.plus(interval);
         } finally {
-            hinted |= more;
+            hintPending |= morePlansDue;
         }
     }
 
     private void recordFailure(String what, String toDo, Optional<Duration> retryAfter) {
-        failures++;
-        Duration backoff = BACKOFF.after(failures);
-        Duration wait = retryAfter.filter(asked -> asked.compareTo(backoff) > 0).orElse(backoff);
-        requestsNotBefore = clock.instant().plus(wait);
+        failureCount++;
+        Duration backoff = BACKOFF.after(failureCount);
+        Duration delay = retryAfter
+                .filter(requestedDelay -> requestedDelay.compareTo(backoff) > 0)
+                .orElse(backoff);
+        requestsNotBefore = clock.instant().plus(delay);
         boolean repeated = failure.filter(last -> last.what().equals(what)).isPresent();
         LogEntry.of("forge request failed")
                 .with(LogKey.WHAT, what)
                 .with(LogKey.TODO, toDo)
                 .log(LOG, repeated ? Logger.Level.DEBUG : Logger.Level.WARN, null);
-        failure = Optional.of(failure(what, toDo));
+        failure = Optional.of(newFailure(what, toDo));
     }
 
-    private Failure failure(String what, String toDo) {
+    private Failure newFailure(String what, String toDo) {
         return new Failure(what, toDo, failure.map(Failure::since).orElseGet(clock::instant));
     }
 

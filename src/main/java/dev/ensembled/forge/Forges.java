@@ -28,11 +28,11 @@ final class Forges {
                 new GiteaForge(new ForgeClient(settings.api(), GiteaForge.headers(token), clients), repository);
             case GITLAB ->
                 new GitLabForge(new ForgeClient(settings.api(), GitLabForge.headers(token), clients), repository);
-            case GITHUB -> gitHub(settings, token, clients, clock);
+            case GITHUB -> createGitHubForge(settings, token, clients, clock);
         };
     }
 
-    private static Forge gitHub(ForgeSettings settings, ForgeToken token, HttpClients clients, Clock clock) {
+    private static Forge createGitHubForge(ForgeSettings settings, ForgeToken token, HttpClients clients, Clock clock) {
         AppFiles files = new AppFiles(settings.credentials());
         if (!files.present()) {
             ForgeClient client = new ForgeClient(settings.api(), GitHubForge.headers(token), clients);

@@ -40,42 +40,42 @@ final class MergePlans {
 
     /** Plans the merge of a pull request with the given changes. */
     Optional<CommitPlan> of(String head, List<ChangedFile> changes) throws ExplainedException, InterruptedException {
-        List<ChangedFile> read = changes.stream()
-                .filter(file -> isRead(file.path())
-                        || file.previousPath().filter(this::isRead).isPresent())
+        List<ChangedFile> relevantChanges = changes.stream()
+                .filter(file -> isReadBySource(file.path())
+                        || file.previousPath().filter(this::isReadBySource).isPresent())
                 .toList();
-        return read.isEmpty()
+        return relevantChanges.isEmpty()
                 ? Optional.empty()
-                : plan(MergedFiles.of(files(), commits.read(head).files(), read));
+                : plan(MergedFiles.of(branchFiles(), commits.read(head).files(), relevantChanges));
     }
 
     /** Plans a commit that is already merged, such as a merge group's head. */
     Optional<CommitPlan> of(String commit) throws ExplainedException, InterruptedException {
-        return plan(MergedFiles.between(files(), commits.read(commit).files()));
+        return plan(MergedFiles.between(branchFiles(), commits.read(commit).files()));
     }
 
-    private List<SourceFile> files() throws ExplainedException, InterruptedException {
+    private List<SourceFile> branchFiles() throws ExplainedException, InterruptedException {
         if (files == null) {
             files = commits.read(branch);
         }
         return files.files();
     }
 
-    private boolean isRead(String path) {
+    private boolean isReadBySource(String path) {
         return source.directory().isEmpty()
                 || path.startsWith(source.directory() + "/")
                 || SpecFileName.kustomizationsAbove(source.directory()).contains(path);
     }
 
-    private Optional<CommitPlan> plan(MergedFiles merged) throws ExplainedException, InterruptedException {
-        Set<String> changed = merged.affected(files());
-        if (changed.isEmpty()) {
+    private Optional<CommitPlan> plan(MergedFiles mergedFiles) throws ExplainedException, InterruptedException {
+        Set<String> changedPaths = mergedFiles.affectedPaths(branchFiles());
+        if (changedPaths.isEmpty()) {
             return Optional.empty();
         }
-        List<PlanRequest.File> request = merged.files().stream()
+        List<PlanRequest.File> request = mergedFiles.files().stream()
                 .map(file -> PlanRequest.File.of(file, file.path()))
                 .toList();
         return Optional.of(planner.plan(new PlanRequest(request, true, source.name()), namespace -> true)
-                .about(changed::contains));
+                .about(changedPaths::contains));
     }
 }

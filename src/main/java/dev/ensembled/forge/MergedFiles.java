@@ -24,22 +24,22 @@ import java.util.stream.Stream;
 record MergedFiles(List<SourceFile> files, Set<String> changed) {
 
     static MergedFiles of(Collection<SourceFile> branch, Collection<SourceFile> head, List<ChangedFile> changes) {
-        Map<String, SourceFile> merged = new TreeMap<>(byPath(branch));
-        Map<String, SourceFile> inHead = byPath(head);
+        Map<String, SourceFile> merged = new TreeMap<>(indexByPath(branch));
+        Map<String, SourceFile> headFiles = indexByPath(head);
         Set<String> changed = new HashSet<>();
         for (ChangedFile change : changes) {
             List<String> paths = new ArrayList<>(change.previousPath().stream().toList());
             paths.add(change.path());
             for (String path : paths) {
-                boolean before = merged.remove(path) != null;
-                if (before || inHead.containsKey(path)) {
+                boolean existedBefore = merged.remove(path) != null;
+                if (existedBefore || headFiles.containsKey(path)) {
                     changed.add(path);
                 }
             }
         }
         for (ChangedFile change : changes) {
-            if (!change.removed() && inHead.containsKey(change.path())) {
-                merged.put(change.path(), inHead.get(change.path()));
+            if (!change.removed() && headFiles.containsKey(change.path())) {
+                merged.put(change.path(), headFiles.get(change.path()));
             }
         }
         return new MergedFiles(List.copyOf(merged.values()), Set.copyOf(changed));
@@ -47,11 +47,11 @@ record MergedFiles(List<SourceFile> files, Set<String> changed) {
 
     /** Compares the branch with an existing merge commit. */
     static MergedFiles between(Collection<SourceFile> branch, Collection<SourceFile> merged) {
-        Set<SourceFile> before = Set.copyOf(branch);
-        Set<SourceFile> after = Set.copyOf(merged);
+        Set<SourceFile> oldFiles = Set.copyOf(branch);
+        Set<SourceFile> newFiles = Set.copyOf(merged);
         Set<String> changed = Stream.concat(
-                        branch.stream().filter(file -> !after.contains(file)),
-                        merged.stream().filter(file -> !before.contains(file)))
+                        branch.stream().filter(file -> !newFiles.contains(file)),
+                        merged.stream().filter(file -> !oldFiles.contains(file)))
                 .map(SourceFile::path)
                 .collect(Collectors.toSet());
         return new MergedFiles(List.copyOf(merged), changed);
@@ -61,17 +61,17 @@ record MergedFiles(List<SourceFile> files, Set<String> changed) {
      * Returns the paths whose ensembles the merge may affect: changed files, and files that start or stop being a
      * patch. A kustomization that is read only as context has no other effect.
      */
-    Set<String> affected(Collection<SourceFile> branch) {
-        Set<String> before = Patches.in(branch).keySet();
-        Set<String> after = Patches.in(files).keySet();
+    Set<String> affectedPaths(Collection<SourceFile> branch) {
+        Set<String> oldPatches = Patches.in(branch).keySet();
+        Set<String> newPatches = Patches.in(files).keySet();
         return Stream.concat(branch.stream(), files.stream())
                 .filter(file -> !file.context())
                 .map(SourceFile::path)
-                .filter(path -> changed.contains(path) || before.contains(path) != after.contains(path))
+                .filter(path -> changed.contains(path) || oldPatches.contains(path) != newPatches.contains(path))
                 .collect(Collectors.toSet());
     }
 
-    private static Map<String, SourceFile> byPath(Collection<SourceFile> files) {
+    private static Map<String, SourceFile> indexByPath(Collection<SourceFile> files) {
         return files.stream().collect(Collectors.toMap(SourceFile::path, Function.identity()));
     }
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which proposals need a plan: those that changed since their last plan, and failed ones that are due for a
- * retry. The longest waiting goes first, so a proposal that changes constantly cannot starve the others. Not
+ * Tracks which proposals need a plan: those that have changed since their last plan, and failed ones that are due for a
+ * retry. The proposal that has waited longest goes first, so one that changes constantly cannot starve the others. Not
  * thread-safe.
  */
 final class PlanQueue {
@@ -24,8 +24,8 @@ final class PlanQueue {
     private static final Turn NONE = new Turn("", Optional.empty(), 0, 0, Instant.MIN);
 
     private final Clock clock;
-    private final Map<String, Turn> turns = new HashMap<>();
-    private long plans;
+    private final Map<String, Turn> lastAttempts = new HashMap<>();
+    private long attemptCount;
 
     PlanQueue(Clock clock) {
         this.clock = clock;
@@ -64,12 +64,13 @@ final class PlanQueue {
     }
 
     /** Returns the due proposals in order, and forgets those that no longer exist. */
-    List<Proposal> due(List<Proposal> existing, String branch) {
-        turns.keySet().retainAll(existing.stream().map(Proposal::name).collect(Collectors.toSet()));
-        return existing.stream()
-                .filter(proposal -> !last(proposal).matches(proposal, branch)
-                        || !clock.instant().isBefore(last(proposal).next()))
-                .sorted(Comparator.comparingLong(proposal -> last(proposal).order()))
+    List<Proposal> findDue(List<Proposal> proposals, String branch) {
+        lastAttempts.keySet().retainAll(proposals.stream().map(Proposal::name).collect(Collectors.toSet()));
+        return proposals.stream()
+                .filter(proposal -> !lastAttempt(proposal).matches(proposal, branch)
+                        || !clock.instant().isBefore(lastAttempt(proposal).next()))
+                .sorted(Comparator.comparingLong(
+                        proposal -> lastAttempt(proposal).order()))
                 .toList();
     }
 
@@ -78,18 +79,18 @@ final class PlanQueue {
      *
      * @param branch the commit of the branch; empty if the result does not depend on it
      */
-    void done(Proposal proposal, Optional<String> branch) {
+    void markDone(Proposal proposal, Optional<String> branch) {
         put(proposal, branch, 0, Instant.MAX);
     }
 
-    /** Requeues last a proposal that was skipped for an unrelated reason. */
-    void postponed(Proposal proposal, String branch) {
-        put(proposal, Optional.of(branch), failures(proposal, branch), clock.instant());
+    /** Moves a proposal that was skipped for an unrelated reason to the end of the queue. */
+    void postpone(Proposal proposal, String branch) {
+        put(proposal, Optional.of(branch), countFailures(proposal, branch), clock.instant());
     }
 
     /** Records a retryable failure, and returns whether it should be reported to the user. */
-    boolean failed(Proposal proposal, String branch) {
-        int failures = failures(proposal, branch) + 1;
+    boolean recordFailure(Proposal proposal, String branch) {
+        int failures = countFailures(proposal, branch) + 1;
         boolean exhausted = failures >= FAST_ATTEMPTS;
         put(
                 proposal,
@@ -99,16 +100,16 @@ final class PlanQueue {
         return exhausted;
     }
 
-    private int failures(Proposal proposal, String branch) {
-        Turn last = last(proposal);
-        return last.matches(proposal, branch) ? last.failures() : 0;
+    private int countFailures(Proposal proposal, String branch) {
+        Turn previousAttempt = lastAttempt(proposal);
+        return previousAttempt.matches(proposal, branch) ? previousAttempt.failures() : 0;
     }
 
-    private Turn last(Proposal proposal) {
-        return turns.getOrDefault(proposal.name(), NONE);
+    private Turn lastAttempt(Proposal proposal) {
+        return lastAttempts.getOrDefault(proposal.name(), NONE);
     }
 
     private void put(Proposal proposal, Optional<String> branch, int failures, Instant next) {
-        turns.put(proposal.name(), new Turn(proposal.head(), branch, ++plans, failures, next));
+        lastAttempts.put(proposal.name(), new Turn(proposal.head(), branch, ++attemptCount, failures, next));
     }
 }

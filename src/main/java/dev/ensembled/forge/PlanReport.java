@@ -16,23 +16,23 @@ final class PlanReport {
         return switch (plan.result()) {
             case NO_CHANGES -> new CommitStatus(context, State.SUCCESS, "No ensemble changes");
             case CHANGES -> new CommitStatus(context, State.SUCCESS, PlanSummary.of(plan));
-            case INVALID -> new CommitStatus(context, State.FAILURE, invalid(plan));
-            case REFUSED -> new CommitStatus(context, State.FAILURE, "refused: " + refusal(plan));
+            case INVALID -> new CommitStatus(context, State.FAILURE, describeViolations(plan));
+            case REFUSED -> new CommitStatus(context, State.FAILURE, "refused: " + describeRejection(plan));
         };
     }
 
-    private static String invalid(CommitPlan plan) {
-        int more = plan.violations().size() - 1;
-        return (more == 0 ? "" : "1 of " + (more + 1) + ": ")
+    private static String describeViolations(CommitPlan plan) {
+        int additionalCount = plan.violations().size() - 1;
+        return (additionalCount == 0 ? "" : "1 of " + (additionalCount + 1) + ": ")
                 + plan.violations().get(0);
     }
 
-    private static String refusal(CommitPlan plan) {
-        EnsemblePlan refused = plan.ensembles().stream()
+    private static String describeRejection(CommitPlan plan) {
+        EnsemblePlan rejectedPlan = plan.ensembles().stream()
                 .filter(EnsemblePlan::isRefused)
                 .findFirst()
                 .orElseThrow();
-        return refused.id() + ": " + refused.refusal();
+        return rejectedPlan.id() + ": " + rejectedPlan.refusal();
     }
 
     /**
@@ -40,16 +40,16 @@ final class PlanReport {
      * branch would rewrite the comments on all pull requests, although most plans stay the same.
      */
     static String comment(String marker, CommitPlan plan, String head, String branch) {
-        return marker + "\n" + PlanMarkdown.of(plan) + "\n<sub>Plan of " + abbreviated(head) + " merged into "
-                + branch(branch) + ". It is updated when it changes.</sub>\n";
+        return marker + "\n" + PlanMarkdown.of(plan) + "\n<sub>Plan of " + abbreviate(head) + " merged into "
+                + formatBranch(branch) + ". It is updated when it changes.</sub>\n";
     }
 
-    private static String branch(String name) {
+    private static String formatBranch(String name) {
         return "<code>" + name.replace("&", "&amp;").replace("<", "&lt;").replace("`", "&#96;") + "</code>";
     }
 
     /** Abbreviates a commit id for display. */
-    static String abbreviated(String commit) {
+    static String abbreviate(String commit) {
         return commit.substring(0, 10);
     }
 }

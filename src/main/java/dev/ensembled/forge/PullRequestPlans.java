@@ -47,7 +47,7 @@ final class PullRequestPlans {
     private final Planner planner;
     private final SingleCommits commits;
     private final WriteQueue queue;
-    private final PlanQueue turns;
+    private final PlanQueue planQueue;
 
     /**
      * The source whose pull requests are planned.
@@ -64,7 +64,7 @@ final class PullRequestPlans {
         this.planner = planner;
         this.commits = commits;
         this.queue = queue;
-        this.turns = new PlanQueue(clock);
+        this.planQueue = new PlanQueue(clock);
     }
 
     /**
@@ -74,27 +74,30 @@ final class PullRequestPlans {
      * @return whether more proposals are due
      */
     boolean update(Forge forge, String base) throws ForgeFailedException, InterruptedException {
-        List<Proposal> due = turns.due(proposals(forge), base);
+        List<Proposal> dueProposals = planQueue.findDue(listProposals(forge), base);
         MergePlans merges = new MergePlans(source, planner, commits, base);
-        for (Proposal each : due.subList(0, Math.min(MAX_PLANS, due.size()))) {
-            plan(forge, each, merges, base);
+        for (Proposal proposal : dueProposals.subList(0, Math.min(MAX_PLANS, dueProposals.size()))) {
+            plan(forge, proposal, merges, base);
         }
-        return due.size() > MAX_PLANS;
+        return dueProposals.size() > MAX_PLANS;
     }
 
     /**
-     * Merge groups come first, because a merge queue is waiting for them. An unplanned pull request is skipped if it
-     * has the same head as a planned one: anyone can open a pull request for an existing commit, and its status would
-     * overwrite the real one.
+     * Lists the proposals. Merge groups come first, because a merge queue is waiting for them. An unplanned pull
+     * request is skipped if it has the same head as a planned one: anyone can open a pull request for an existing
+     * commit, and its status would overwrite the real status.
      */
-    private List<Proposal> proposals(Forge forge) throws ForgeFailedException {
-        List<PullRequest> open = forge.openPullRequests(source.branch());
-        Set<String> planned =
-                open.stream().filter(this::isPlanned).map(PullRequest::head).collect(Collectors.toSet());
+    private List<Proposal> listProposals(Forge forge) throws ForgeFailedException {
+        List<PullRequest> openPullRequests = forge.openPullRequests(source.branch());
+        Set<String> plannedHeads = openPullRequests.stream()
+                .filter(this::isPlanned)
+                .map(PullRequest::head)
+                .collect(Collectors.toSet());
         return Stream.concat(
                         forge.mergeGroups(source.branch()).stream().map(Proposal::ofMergeGroup),
-                        open.stream()
-                                .filter(each -> isPlanned(each) || !planned.contains(each.head()))
+                        openPullRequests.stream()
+                                .filter(pullRequest ->
+                                        isPlanned(pullRequest) || !plannedHeads.contains(pullRequest.head()))
                                 .map(Proposal::of))
                 .toList();
     }
@@ -106,8 +109,8 @@ final class PullRequestPlans {
     private void plan(Forge forge, Proposal proposal, MergePlans merges, String base)
             throws ForgeFailedException, InterruptedException {
         if (!proposal.pullRequest().map(this::isPlanned).orElse(true)) {
-            status(proposal, State.SUCCESS, "Not planned: it comes from a fork (ENSEMBLED_GIT_FORGE_FORKS)");
-            turns.done(proposal, Optional.empty());
+            queueStatus(proposal, State.SUCCESS, "Not planned: it comes from a fork (ENSEMBLED_GIT_FORGE_FORKS)");
+            planQueue.markDone(proposal, Optional.empty());
             return;
         }
         try {
@@ -117,17 +120,17 @@ final class PullRequestPlans {
                             forge.changedFiles(proposal.pullRequest().get()))
                     : merges.of(proposal.head());
             report(proposal, plan.orElseGet(() -> CommitPlan.of(List.of(), List.of(), List.of())));
-            turns.done(proposal, plan.map(result -> base));
+            planQueue.markDone(proposal, plan.map(result -> base));
         } catch (ExplainedException e) {
-            failed(proposal, base, e);
+            handleFailure(proposal, base, e);
         } catch (Planner.RequestTooLargeException e) {
-            notPlanned(proposal, base, e.getMessage());
+            reportNotPlanned(proposal, base, e.getMessage());
         } catch (ForgeFailedException e) {
             switch (e.kind()) {
-                case REQUEST -> notPlanned(proposal, base, e.getMessage());
-                case MISSING -> failed(proposal, base, e);
+                case REQUEST -> reportNotPlanned(proposal, base, e.getMessage());
+                case MISSING -> handleFailure(proposal, base, e);
                 case TRANSIENT, CREDENTIALS -> {
-                    turns.postponed(proposal, base);
+                    planQueue.postpone(proposal, base);
                     throw e;
                 }
             }
@@ -138,19 +141,19 @@ final class PullRequestPlans {
             LogEntry.of("pull request not planned")
                     .with(LogKey.WHAT, proposal.name())
                     .log(LOG, Logger.Level.WARN, e);
-            notPlanned(proposal, base, "internal error, see the log of ensembled");
+            reportNotPlanned(proposal, base, "internal error, see the log of ensembled");
         }
     }
 
-    private void failed(Proposal proposal, String base, Exception cause) {
-        if (turns.failed(proposal, base)) {
-            status(proposal, State.FAILURE, "not planned: " + cause.getMessage());
+    private void handleFailure(Proposal proposal, String base, Exception cause) {
+        if (planQueue.recordFailure(proposal, base)) {
+            queueStatus(proposal, State.FAILURE, "not planned: " + cause.getMessage());
         }
     }
 
-    private void notPlanned(Proposal proposal, String base, String cause) {
-        status(proposal, State.FAILURE, "not planned: " + cause);
-        turns.done(proposal, Optional.of(base));
+    private void reportNotPlanned(Proposal proposal, String base, String cause) {
+        queueStatus(proposal, State.FAILURE, "not planned: " + cause);
+        planQueue.markDone(proposal, Optional.of(base));
     }
 
     private void report(Proposal proposal, CommitPlan plan) {
@@ -163,14 +166,14 @@ final class PullRequestPlans {
                     forge -> forge.comment(pullRequest, source.marker(), body, create)));
         });
         // Send the status after the comment, because users look for the comment once they see the status.
-        status(proposal, PlanReport.status(source.context(), plan));
+        queueStatus(proposal, PlanReport.status(source.context(), plan));
     }
 
-    private void status(Proposal proposal, State state, String text) {
-        status(proposal, new CommitStatus(source.context(), state, text));
+    private void queueStatus(Proposal proposal, State state, String text) {
+        queueStatus(proposal, new CommitStatus(source.context(), state, text));
     }
 
-    private void status(Proposal proposal, CommitStatus status) {
+    private void queueStatus(Proposal proposal, CommitStatus status) {
         queue.put(new Write("plan " + proposal.head(), status, forge -> {
             if (proposal.pullRequest().isPresent()) {
                 forge.status(proposal.pullRequest().get(), status);

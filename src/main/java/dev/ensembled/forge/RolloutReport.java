@@ -39,8 +39,10 @@ final class RolloutReport {
     /** The progress of one ensemble. */
     private record Progress(State state, String text) {}
 
-    /** Returns the commits with an ensemble in which some server is not on the desired revision yet. */
-    Set<String> rollingOut() {
+    /**
+     * Returns the commits that are still rolling out, which means that some server is not on the desired revision yet.
+     */
+    Set<String> commitsRollingOut() {
         return git.ensembles().stream()
                 .filter(ensemble -> ensemble.source().commit() != null)
                 .filter(ensemble -> status(ensemble.id(), ensemble.source())
@@ -56,7 +58,7 @@ final class RolloutReport {
                 git.commit().filter(latest -> latest.id().equals(commit)).isPresent();
         boolean stored = git.storedCommit().filter(commit::equals).isPresent();
         List<Progress> ensembles = git.ensembles().stream()
-                .filter(ensemble -> concerns(ensemble.source(), commit, current))
+                .filter(ensemble -> isAffectedBy(ensemble.source(), commit, current))
                 .map(ensemble -> progress(ensemble.id(), ensemble.source()))
                 .toList();
         if (current && !git.violations().isEmpty()) {
@@ -65,48 +67,52 @@ final class RolloutReport {
         if (current && git.storeFailure().isPresent()) {
             return status(State.PENDING, git.storeFailure().get().what());
         }
-        Optional<Progress> failed = first(ensembles, State.FAILURE);
-        if (failed.isPresent()) {
-            return status(State.FAILURE, failed.get().text());
+        Optional<Progress> firstFailure = findFirstInState(ensembles, State.FAILURE);
+        if (firstFailure.isPresent()) {
+            return status(State.FAILURE, firstFailure.get().text());
         }
         if (current && !stored) {
             return status(State.PENDING, "comparing the commit with the ensembles");
         }
-        Optional<Progress> pending = first(ensembles, State.PENDING);
-        if (pending.isPresent()) {
-            return status(State.PENDING, pending.get().text());
+        Optional<Progress> firstPending = findFirstInState(ensembles, State.PENDING);
+        if (firstPending.isPresent()) {
+            return status(State.PENDING, firstPending.get().text());
         }
-        List<String> gone = current ? git.gone() : List.of();
-        if (ensembles.isEmpty() && gone.isEmpty()) {
+        List<String> goneEnsembles = current ? git.gone() : List.of();
+        if (ensembles.isEmpty() && goneEnsembles.isEmpty()) {
             return current
                     ? status(State.SUCCESS, "no ensemble changed")
                     : status(State.CANCELED, "a later commit changed its ensembles before they were ready");
         }
         return status(
                 State.SUCCESS,
-                Stream.concat(gone.stream(), healthy(ensembles).stream()).collect(Collectors.joining("; ")));
+                Stream.concat(goneEnsembles.stream(), summarizeHealth(ensembles).stream())
+                        .collect(Collectors.joining("; ")));
     }
 
-    private static Optional<String> healthy(List<Progress> ensembles) {
-        long stopped = ensembles.stream()
+    private static Optional<String> summarizeHealth(List<Progress> ensembles) {
+        long stoppedCount = ensembles.stream()
                 .filter(ensemble -> ensemble.text().endsWith(STOPPED))
                 .count();
-        String others = stopped == ensembles.size() ? "" : ", all members of the others healthy";
+        String othersSuffix = stoppedCount == ensembles.size() ? "" : ", all members of the others healthy";
         return ensembles.size() > 1
                 ? Optional.of(ensembles.size() + " ensembles"
-                        + (stopped == 0 ? HEALTHY : ": " + stopped + " stopped" + others))
+                        + (stoppedCount == 0 ? HEALTHY : ": " + stoppedCount + " stopped" + othersSuffix))
                 : ensembles.stream().map(Progress::text).findFirst();
     }
 
-    /** An ensemble that is held, or whose removal awaits confirmation, keeps the commit of its last good spec. */
-    private static boolean concerns(SourceStatus source, String commit, boolean current) {
+    /**
+     * Whether a commit affects an ensemble. An ensemble that is held or is awaiting removal confirmation still records
+     * the commit of its last good spec.
+     */
+    private static boolean isAffectedBy(SourceStatus source, String commit, boolean current) {
         boolean held = current && SourceState.Held.name().equals(source.state());
         boolean awaitsRemoval =
                 source.removal() != null && commit.equals(source.removal().commit());
         return commit.equals(source.commit()) || held || awaitsRemoval;
     }
 
-    private static Optional<Progress> first(List<Progress> ensembles, State state) {
+    private static Optional<Progress> findFirstInState(List<Progress> ensembles, State state) {
         return ensembles.stream().filter(ensemble -> ensemble.state() == state).findFirst();
     }
 
@@ -134,13 +140,13 @@ final class RolloutReport {
         return Optional.ofNullable(results.get(id))
                 .flatMap(ReconcileResult::result)
                 .map(result -> result.status())
-                .filter(reported -> matches(source, reported));
+                .filter(reportedStatus -> hasSameCommit(source, reportedStatus));
     }
 
-    /** A result from before the commit describes a different spec. */
-    private static boolean matches(SourceStatus source, EnsembleStatus reported) {
-        return reported.source() != null
-                && Objects.equals(source.commit(), reported.source().commit());
+    /** Whether a status belongs to the source's commit. A status from an earlier commit describes a different spec. */
+    private static boolean hasSameCommit(SourceStatus source, EnsembleStatus reportedStatus) {
+        return reportedStatus.source() != null
+                && Objects.equals(source.commit(), reportedStatus.source().commit());
     }
 
     private static Progress progress(EnsembleId id, EnsembleStatus status) {
@@ -150,11 +156,12 @@ final class RolloutReport {
         if (status.isTrue("Ready")) {
             return new Progress(State.SUCCESS, id + (status.isTrue(EnsembleStatus.STOPPED) ? STOPPED : HEALTHY));
         }
-        return new Progress(State.PENDING, id + ": " + updated(status) + describeRollout(status, "Ready"));
+        return new Progress(
+                State.PENDING, id + ": " + describeUpdatedServers(status) + describeRollout(status, "Ready"));
     }
 
-    /** Says how many servers are on the desired revision; empty once all are. */
-    private static String updated(EnsembleStatus status) {
+    /** Describes how many servers are on the desired revision; returns an empty string once all are updated. */
+    private static String describeUpdatedServers(EnsembleStatus status) {
         int members = status.members().size();
         return isOutdated(status) ? members - status.rollout().outdated() + " of " + members + ", " : "";
     }
@@ -168,13 +175,13 @@ final class RolloutReport {
     private static String describeRollout(EnsembleStatus status, String condition) {
         RolloutStatus rollout = status.rollout();
         if (rollout == null) {
-            return condition(status, condition).map(Condition::message).orElse("");
+            return findCondition(status, condition).map(Condition::message).orElse("");
         }
         String reason = rollout.reason() == null ? "" : ": " + rollout.reason();
         return rollout.gate() == null ? rollout.step() + reason : "waits at the gate " + rollout.gate() + reason;
     }
 
-    private static Optional<Condition> condition(EnsembleStatus status, String type) {
+    private static Optional<Condition> findCondition(EnsembleStatus status, String type) {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals(type))
                 .findFirst();

@@ -26,17 +26,20 @@ final class RolloutStatuses {
 
     private static final int WRITES_PER_GAP = 10;
 
-    /** GitHub allows 1,000 statuses per commit and context. The rest is reserved for the final status and restarts. */
+    /**
+     * GitHub allows 1,000 statuses per commit and context. The remainder is reserved for the final status and daemon
+     * restarts.
+     */
     private static final int MAX_WRITES = 900;
 
     private final String context;
     private final WriteQueue queue;
     private final Clock clock;
-    private final Map<String, Reported> followed = new LinkedHashMap<>();
+    private final Map<String, Reported> trackedCommits = new LinkedHashMap<>();
 
     /** The last queued status of a commit, and the number of writes so far. */
     private record Reported(CommitStatus status, Instant at, int writes) {
-        Instant nextText() {
+        Instant nextDescriptionUpdate() {
             return at.plus(MINIMUM_GAP.multipliedBy(1 + writes / WRITES_PER_GAP));
         }
     }
@@ -51,9 +54,9 @@ final class RolloutStatuses {
         RolloutReport report = new RolloutReport(context, git, results);
         Optional<String> branch =
                 Optional.of(git.reference()).filter(Branch.class::isInstance).map(Reference::name);
-        git.commit().ifPresent(commit -> followed.putIfAbsent(commit.id(), null));
-        report.rollingOut().forEach(commit -> followed.putIfAbsent(commit, null));
-        followed.entrySet().removeIf(entry -> {
+        git.commit().ifPresent(commit -> trackedCommits.putIfAbsent(commit.id(), null));
+        report.commitsRollingOut().forEach(commit -> trackedCommits.putIfAbsent(commit, null));
+        trackedCommits.entrySet().removeIf(entry -> {
             boolean finished = updateStatus(entry, report, branch);
             return finished && !isCurrent(entry.getKey(), git);
         });
@@ -65,32 +68,33 @@ final class RolloutStatuses {
 
     /** Queues a commit's status if it has changed, and returns whether the status is final. */
     private boolean updateStatus(Map.Entry<String, Reported> commit, RolloutReport report, Optional<String> branch) {
-        Reported last = commit.getValue();
-        if (last != null && isFinal(last.status())) {
+        Reported lastReport = commit.getValue();
+        if (lastReport != null && isFinal(lastReport.status())) {
             return true;
         }
-        CommitStatus next = report.of(commit.getKey());
+        CommitStatus newStatus = report.of(commit.getKey());
         // A failed commit stays failed when a fix supersedes it.
-        boolean corrected =
-                next.state() == State.CANCELED && (last == null || last.status().state() == State.FAILURE);
-        if (!corrected && isWorthWriting(last, next)) {
+        boolean supersededByFix = newStatus.state() == State.CANCELED
+                && (lastReport == null || lastReport.status().state() == State.FAILURE);
+        if (!supersededByFix && shouldWrite(lastReport, newStatus)) {
             String id = commit.getKey();
-            queue.put(new Write("rollout " + id, next, forge -> forge.status(id, branch, next)));
-            commit.setValue(new Reported(next, clock.instant(), last == null ? 1 : last.writes() + 1));
+            queue.put(new Write("rollout " + id, newStatus, forge -> forge.status(id, branch, newStatus)));
+            commit.setValue(new Reported(newStatus, clock.instant(), lastReport == null ? 1 : lastReport.writes() + 1));
         }
-        return isFinal(next);
+        return isFinal(newStatus);
     }
 
     private static boolean isFinal(CommitStatus status) {
         return status.state() == State.SUCCESS || status.state() == State.CANCELED;
     }
 
-    private boolean isWorthWriting(Reported last, CommitStatus next) {
-        if (last == null || isFinal(next)) {
+    private boolean shouldWrite(Reported lastReport, CommitStatus newStatus) {
+        if (lastReport == null || isFinal(newStatus)) {
             return true;
         }
-        boolean stateChanged = last.status().state() != next.state();
-        boolean textChanged = !last.status().equals(next) && !clock.instant().isBefore(last.nextText());
-        return last.writes() < MAX_WRITES && (stateChanged || textChanged);
+        boolean stateChanged = lastReport.status().state() != newStatus.state();
+        boolean textChanged =
+                !lastReport.status().equals(newStatus) && !clock.instant().isBefore(lastReport.nextDescriptionUpdate());
+        return lastReport.writes() < MAX_WRITES && (stateChanged || textChanged);
     }
 }

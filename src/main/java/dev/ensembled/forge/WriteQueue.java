@@ -18,15 +18,15 @@ import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
 /**
- * The pending writes to a Git provider. For each place, such as the comment on a pull request, only the latest content
- * is kept, and content that is already there is not written again. A failed write stays queued, and does not block the
- * others if the failure is specific to it. Content that the provider rejects is dropped, because it would be rejected
+ * The pending writes to a Git provider. For each target, such as the comment on a pull request, only the latest content
+ * is kept, and unchanged content is not written again. A failed write stays queued, and does not block the others if
+ * the failure is specific to that write. Content that the provider rejects is dropped, because it would be rejected
  * again. Not thread-safe.
  */
 final class WriteQueue {
     private static final Logger LOG = Logger.getLogger(WriteQueue.class);
     /** More than the number of pull requests and commits that are relevant at any time. */
-    private static final int MAX_PLACES = 1_000;
+    private static final int MAX_TARGETS = 1_000;
 
     /** GitHub allows 500 writes per hour: a burst of 100, and 400 over the following hour. */
     private static final Rate RATE = new Rate(100, Duration.ofSeconds(9));
@@ -38,8 +38,8 @@ final class WriteQueue {
 
     private final Clock clock;
     private final RateLimiter limiter;
-    private final Map<String, Pending> pending = new Recent<>();
-    private final Map<String, Object> written = new Recent<>();
+    private final Map<String, Pending> pendingWrites = new Recent<>();
+    private final Map<String, Object> writtenContent = new Recent<>();
 
     /**
      * Creates an empty queue.
@@ -72,9 +72,12 @@ final class WriteQueue {
      * @param next when to retry
      */
     private record Pending(Write write, int failures, Optional<ForgeFailedException> rejection, Instant next) {
-        /** New content keeps the backoff, or frequently changing text would cause equally frequent rejections. */
-        Pending with(Write other) {
-            return new Pending(other, failures, rejection, next);
+        /**
+         * Replaces the content but keeps the backoff. Otherwise, frequently changing text would be rejected just as
+         * frequently.
+         */
+        Pending with(Write newWrite) {
+            return new Pending(newWrite, failures, rejection, next);
         }
     }
 
@@ -84,16 +87,16 @@ final class WriteQueue {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-            return size() > MAX_PLACES;
+            return size() > MAX_TARGETS;
         }
     }
 
     /** Adds a write, replacing any queued write for the same place. */
     void put(Write write) {
-        if (write.content().equals(written.get(write.place()))) {
-            pending.remove(write.place());
+        if (write.content().equals(writtenContent.get(write.place()))) {
+            pendingWrites.remove(write.place());
         } else {
-            pending.merge(
+            pendingWrites.merge(
                     write.place(),
                     new Pending(write, 0, Optional.empty(), Instant.MIN),
                     (previous, next) -> previous.with(write));
@@ -101,31 +104,31 @@ final class WriteQueue {
     }
 
     int size() {
-        return pending.size();
+        return pendingWrites.size();
     }
 
     /** Returns the number of writes that have not been attempted yet. */
-    long untried() {
-        return pending.values().stream()
-                .filter(queued -> queued.rejection().isEmpty())
+    long countUnattempted() {
+        return pendingWrites.values().stream()
+                .filter(entry -> entry.rejection().isEmpty())
                 .count();
     }
 
     /** Returns the failure of a write that is waiting for a retry, if there is one. */
     Optional<ForgeFailedException> rejection() {
-        return pending.values().stream()
-                .flatMap(queued -> queued.rejection().stream())
+        return pendingWrites.values().stream()
+                .flatMap(entry -> entry.rejection().stream())
                 .findFirst();
     }
 
     /** Whether there is something to send now. */
     boolean isDue() {
-        return next().isPresent();
+        return findNextDue().isPresent();
     }
 
-    private Optional<Pending> next() {
-        return pending.values().stream()
-                .filter(queued -> !clock.instant().isBefore(queued.next()))
+    private Optional<Pending> findNextDue() {
+        return pendingWrites.values().stream()
+                .filter(entry -> !clock.instant().isBefore(entry.next()))
                 .findFirst();
     }
 
@@ -136,7 +139,7 @@ final class WriteQueue {
      * @throws ForgeFailedException if the provider is unavailable; the write stays queued
      */
     Optional<ForgeFailedException> send(Forge forge) throws ForgeFailedException {
-        Optional<Pending> next = next();
+        Optional<Pending> next = findNextDue();
         if (next.isEmpty() || !limiter.take("").isZero()) {
             return Optional.empty();
         }
@@ -151,8 +154,8 @@ final class WriteQueue {
     }
 
     private void markDone(Write write) {
-        written.put(write.place(), write.content());
-        pending.remove(write.place());
+        writtenContent.put(write.place(), write.content());
+        pendingWrites.remove(write.place());
     }
 
     private ForgeFailedException onRejected(Pending attempt, ForgeFailedException failure) throws ForgeFailedException {
@@ -163,9 +166,9 @@ final class WriteQueue {
             case MISSING -> {
                 if (failures < MAX_FAILURES) {
                     Instant next = clock.instant().plus(BACKOFF.after(failures));
-                    pending.put(write.place(), new Pending(write, failures, Optional.of(failure), next));
+                    pendingWrites.put(write.place(), new Pending(write, failures, Optional.of(failure), next));
                 } else {
-                    pending.remove(write.place());
+                    pendingWrites.remove(write.place());
                 }
             }
             case REQUEST -> markDone(write);

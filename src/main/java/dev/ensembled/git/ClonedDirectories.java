@@ -19,15 +19,15 @@ public final class ClonedDirectories {
 
     /** Returns the real paths of the remotes that are local directories; empty outside a working tree. */
     public static List<Path> of(Path directory) {
-        FileRepositoryBuilder clone = new FileRepositoryBuilder().findGitDir(directory.toFile());
-        if (clone.getGitDir() == null) {
+        FileRepositoryBuilder builder = new FileRepositoryBuilder().findGitDir(directory.toFile());
+        if (builder.getGitDir() == null) {
             return List.of();
         }
         try {
-            File common = clone.setup().getGitCommonDir();
+            File commonDirectory = builder.setup().getGitCommonDir();
             // Read the file directly: opening the repository would run git to read the system configuration.
-            FileBasedConfig config =
-                    new FileBasedConfig(new File(common == null ? clone.getGitDir() : common, "config"), FS.DETECTED);
+            FileBasedConfig config = new FileBasedConfig(
+                    new File(commonDirectory == null ? builder.getGitDir() : commonDirectory, "config"), FS.DETECTED);
             config.load();
             return config.getSubsections("remote").stream()
                     .flatMap(remote -> Stream.of(config.getStringList("remote", remote, "url")))

@@ -56,8 +56,8 @@ record CommitContent(
                 List.of());
     }
 
-    /** Returns a copy with the violations from a new comparison with the store, replacing the previous ones. */
-    CommitContent with(List<Violation> storeViolations) {
+    /** Returns a copy in which the store violations are replaced with those from a new comparison. */
+    CommitContent withStoreViolations(List<Violation> storeViolations) {
         return new CommitContent(commit, unread, parsed, notes, files, storeViolations);
     }
 

@@ -61,36 +61,36 @@ final class FetchAttempt implements Runnable {
     private final HttpConnections http;
     private final Deadline deadline;
     private final CommitOrder order;
-    private final Optional<CommitFiles> previous;
-    private final Optional<OversizedCommit> oversized;
+    private final Optional<CommitFiles> previousSnapshot;
+    private final Optional<OversizedCommit> oversizedCommit;
     private final LocalClone clone;
     private volatile boolean cancelled;
     private volatile String head;
     private volatile String phase = "reading the credentials";
     private volatile CommitFiles snapshot;
     private volatile ExplainedException failure;
-    private volatile Throwable unexpected;
+    private volatile Throwable unexpectedError;
 
     /**
      * Creates an attempt without starting it.
      *
      * @param order decides whether a commit may be accepted
-     * @param previous the result of the last fetch
-     * @param oversized a commit that recently exceeded a limit, if any
+     * @param previousSnapshot the result of the last fetch
+     * @param oversizedCommit a commit that recently exceeded a limit, if any
      */
     FetchAttempt(
             GitSettings settings,
             HttpAccess access,
             Deadline deadline,
             CommitOrder order,
-            Optional<CommitFiles> previous,
-            Optional<OversizedCommit> oversized) {
+            Optional<CommitFiles> previousSnapshot,
+            Optional<OversizedCommit> oversizedCommit) {
         this.settings = settings;
         this.http = new HttpConnections(access, deadline, settings.url());
         this.deadline = deadline;
         this.order = order;
-        this.previous = previous;
-        this.oversized = oversized;
+        this.previousSnapshot = previousSnapshot;
+        this.oversizedCommit = oversizedCommit;
         this.clone = LocalClone.of(settings);
     }
 
@@ -101,25 +101,25 @@ final class FetchAttempt implements Runnable {
         } catch (ExplainedException e) {
             failure = e;
         } catch (RuntimeException | Error e) {
-            unexpected = e;
+            unexpectedError = e;
         }
     }
 
     /** Returns the result; only valid after the thread has terminated. */
     CommitFiles result() throws ExplainedException {
-        if (unexpected != null) {
-            throw new IllegalStateException("fetch from " + settings.url() + " failed unexpectedly", unexpected);
+        if (unexpectedError != null) {
+            throw new IllegalStateException("fetch from " + settings.url() + " failed unexpectedly", unexpectedError);
         }
         if (failure != null) {
-            throw deadline.passed() ? timedOut() : failure;
+            throw deadline.passed() ? timeoutFailure() : failure;
         }
         return snapshot;
     }
 
     /** Returns the commit that exceeded a limit, if any, so that later fetches do not transfer it again. */
-    Optional<OversizedCommit> oversized() {
-        if (oversized.isPresent() && oversized.get().failure() == failure) {
-            return oversized;
+    Optional<OversizedCommit> oversizedCommit() {
+        if (oversizedCommit.isPresent() && oversizedCommit.get().failure() == failure) {
+            return oversizedCommit;
         }
         boolean limitExceeded = failure != null && failure.getCause() != null && !mayBeDamaged(failure);
         return limitExceeded && head != null ? Optional.of(OversizedCommit.now(head, failure)) : Optional.empty();
@@ -137,7 +137,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    ExplainedException timedOut() {
+    ExplainedException timeoutFailure() {
         return new ExplainedException(
                 "Fetch from " + settings.url() + " timed out after "
                         + deadline.allowed().toSeconds() + " s while " + phase,
@@ -177,28 +177,30 @@ final class FetchAttempt implements Runnable {
 
     private CommitFiles readFromDisk(Credentials credentials) throws ExplainedException {
         try {
-            return new FileRepositoryReader(settings).read(previous, order, new PhaseTracker());
+            return new FileRepositoryReader(settings).read(previousSnapshot, order, new PhaseTracker());
         } catch (IOException | RuntimeException e) {
             throw new Diagnosis(settings, credentials, HttpResponseInfo.NONE).of(e);
         }
     }
 
     private CommitFiles fetch(Remote remote) throws IOException, ExplainedException {
-        try (Repository local = clone.open()) {
+        try (Repository repository = clone.open()) {
             phase = "listing the refs";
-            Tip tip = remote.tip(local);
+            Tip tip = remote.tip(repository);
             head = tip.commit().name();
-            if (previous.isPresent() && previous.get().commit().equals(head)) {
-                return previous.get();
+            if (previousSnapshot.isPresent() && previousSnapshot.get().commit().equals(head)) {
+                return previousSnapshot.get();
             }
-            if (oversized.isPresent() && oversized.get().stillAppliesTo(head)) {
-                throw oversized.get().failure();
+            if (oversizedCommit.isPresent() && oversizedCommit.get().stillAppliesTo(head)) {
+                throw oversizedCommit.get().failure();
             }
             if (clone.isEmpty()) {
-                return transfer(remote, local, true);
+                return transfer(remote, repository, true);
             }
             try {
-                return isInClone(local, tip) ? read(remote, local, tip, false) : transfer(remote, local, false);
+                return isInClone(repository, tip)
+                        ? read(remote, repository, tip, false)
+                        : transfer(remote, repository, false);
             } catch (IOException | RuntimeException e) {
                 if (cancelled || deadline.passed() || !mayBeDamaged(e)) {
                     throw e;
@@ -208,12 +210,15 @@ final class FetchAttempt implements Runnable {
                         .info(LOG);
             }
         }
-        try (Repository local = clone.renew()) {
-            return transfer(remote, local, true);
+        try (Repository repository = clone.renew()) {
+            return transfer(remote, repository, true);
         }
     }
 
-    /** An exceeded limit is not a sign of damage: it would be exceeded with a new clone too. */
+    /**
+     * Whether a failure may indicate a damaged clone. An exceeded limit does not, because a new clone would exceed it
+     * too.
+     */
     private static boolean mayBeDamaged(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof LimitExceededException || cause instanceof LargeObjectException) {
@@ -224,58 +229,61 @@ final class FetchAttempt implements Runnable {
     }
 
     /** Whether the clone has both the commit and its tag object, which may have been replaced since the last fetch. */
-    private boolean isInClone(Repository local, Tip tip) throws IOException {
-        Ref ref = local.exactRef(settings.reference().cloneRef());
+    private boolean isInClone(Repository repository, Tip tip) throws IOException {
+        Ref ref = repository.exactRef(settings.reference().cloneRef());
         return ref != null
                 && tip.commit().equals(ref.getObjectId())
-                && local.getObjectDatabase().has(tip.object());
+                && repository.getObjectDatabase().has(tip.object());
     }
 
-    private CommitFiles transfer(Remote remote, Repository local, boolean fresh)
+    private CommitFiles transfer(Remote remote, Repository repository, boolean freshClone)
             throws IOException, ExplainedException {
         phase = "receiving objects";
-        return read(remote, local, remote.fetch(local, new CancellationMonitor(), fresh), fresh);
+        return read(remote, repository, remote.fetch(repository, new CancellationMonitor(), freshClone), freshClone);
     }
 
     /**
      * Reads the files of a transferred commit, after checking that it may be accepted.
      *
-     * @param fresh whether the clone was empty before this transfer. If so, a missing file was omitted by the server
+     * @param freshClone whether the clone was empty before this transfer. If so, a missing file was omitted by the server
      *     because of its size. Otherwise a missing file means that the clone may be damaged, unless the file was
      *     already recorded as omitted.
      */
-    private CommitFiles read(Remote remote, Repository local, Tip tip, boolean fresh)
+    private CommitFiles read(Remote remote, Repository repository, Tip tip, boolean freshClone)
             throws IOException, ExplainedException {
         phase = "verifying the signature of commit " + tip.commit().name();
-        Optional<Verified> signer = signer(local, tip);
+        Optional<Verified> signer = verifySignature(repository, tip);
         phase = "requesting the history of commit " + tip.commit().name();
         List<String> notes = order.require(
-                tip, (commit, ancestor) -> remote.descent(local, new CancellationMonitor(), commit, ancestor));
+                tip, (commit, ancestor) -> remote.descent(repository, new CancellationMonitor(), commit, ancestor));
         phase = "reading the files of commit " + tip.commit().name();
-        boolean omitsLargeFiles = fresh && LocalClone.extent(local).omitsLargeFiles();
-        Set<ObjectId> known = LocalClone.leftOut(local);
-        try (RevWalk walk = new RevWalk(local)) {
+        boolean omitsLargeFiles = freshClone && LocalClone.extent(repository).omitsLargeFiles();
+        Set<ObjectId> omittedFiles = LocalClone.leftOut(repository);
+        try (RevWalk walk = new RevWalk(repository)) {
             RevCommit commit = walk.parseCommit(tip.commit());
             TreeReader reader = new TreeReader(
-                    walk.getObjectReader(), commit, settings.path(), file -> omitsLargeFiles || known.contains(file));
+                    walk.getObjectReader(),
+                    commit,
+                    settings.path(),
+                    file -> omitsLargeFiles || omittedFiles.contains(file));
             CommitFiles files = reader.read(signer).with(notes);
-            if (!known.containsAll(reader.missing())) {
-                LocalClone.leftOut(local, reader.missing());
+            if (!omittedFiles.containsAll(reader.missing())) {
+                LocalClone.leftOut(repository, reader.missing());
             }
             return files;
         }
     }
 
-    private Optional<Verified> signer(Repository local, Tip tip) throws IOException, ExplainedException {
-        try (ObjectReader reader = local.newObjectReader()) {
+    private Optional<Verified> verifySignature(Repository repository, Tip tip) throws IOException, ExplainedException {
+        try (ObjectReader reader = repository.newObjectReader()) {
             return new SignatureGate(settings, reader).admit(tip);
         }
     }
 
     private final class PhaseTracker implements FileRepositoryReader.Progress {
         @Override
-        public void begins(String next) {
-            phase = next;
+        public void begins(String nextPhase) {
+            phase = nextPhase;
         }
 
         @Override

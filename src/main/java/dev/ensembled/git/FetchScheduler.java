@@ -20,19 +20,19 @@ final class FetchScheduler {
         END
     }
 
-    private static final long SLICE_MILLIS = 1_000;
+    private static final long HEARTBEAT_MILLIS = 1_000;
     /** The minimum time between two fetches, and between two store updates, however many hints arrive. */
     private static final Duration MINIMUM_GAP = Duration.ofSeconds(1);
 
-    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
-    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
+    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
     private final Clock clock;
     private final Duration interval;
     private final RandomGenerator random;
     private final ExponentialBackoff backoff;
-    private Instant fetchAt = Instant.MIN;
-    private Instant acceptAt = Instant.MAX;
+    private Instant nextFetchTime = Instant.MIN;
+    private Instant nextAcceptTime = Instant.MAX;
     private Instant fetchNotBefore = Instant.MIN;
     private Instant acceptNotBefore = Instant.MIN;
     private int fetchFailures;
@@ -48,17 +48,17 @@ final class FetchScheduler {
         this.clock = clock;
         this.interval = interval;
         this.random = random;
-        Duration limit = interval.compareTo(LONGEST_BACKOFF) < 0 ? interval : LONGEST_BACKOFF;
-        this.backoff = new ExponentialBackoff(FIRST_BACKOFF, limit, random);
+        Duration limit = interval.compareTo(MAX_BACKOFF) < 0 ? interval : MAX_BACKOFF;
+        this.backoff = new ExponentialBackoff(INITIAL_BACKOFF, limit, random);
     }
 
     synchronized void hintFetch() {
-        fetchAt = Instant.MIN;
+        nextFetchTime = Instant.MIN;
         notifyAll();
     }
 
     synchronized void hintAccept() {
-        acceptAt = Instant.MIN;
+        nextAcceptTime = Instant.MIN;
         notifyAll();
     }
 
@@ -75,63 +75,66 @@ final class FetchScheduler {
             if (task.isPresent()) {
                 return task.get();
             }
-            wait(Math.min(SLICE_MILLIS, untilNext()));
+            wait(Math.min(HEARTBEAT_MILLIS, millisUntilNextTask()));
         }
     }
 
-    /** A store update takes priority: it is quick, and must not wait for a hanging Git server. */
+    /**
+     * Returns the task that is due. A store update takes priority, because it is quick and must not wait for an
+     * unresponsive Git server.
+     */
     synchronized Optional<Task> due(Instant now) {
         if (stopped) {
             return Optional.of(Task.END);
         }
-        if (isDue(acceptAt, acceptNotBefore, now)) {
+        if (isDue(nextAcceptTime, acceptNotBefore, now)) {
             return Optional.of(Task.ACCEPT);
         }
-        return isDue(fetchAt, fetchNotBefore, now) ? Optional.of(Task.FETCH) : Optional.empty();
+        return isDue(nextFetchTime, fetchNotBefore, now) ? Optional.of(Task.FETCH) : Optional.empty();
     }
 
     synchronized void fetchStarted() {
         fetchNotBefore = clock.instant().plus(MINIMUM_GAP);
-        fetchAt = Instant.MAX;
+        nextFetchTime = Instant.MAX;
     }
 
     synchronized void fetchEnded(boolean successful) {
         fetchFailures = successful ? 0 : fetchFailures + 1;
-        Duration wait = successful ? ExponentialBackoff.jittered(interval, random) : backoff.after(fetchFailures);
-        fetchAt = earlier(fetchAt, clock.instant().plus(wait));
+        Duration delay = successful ? ExponentialBackoff.jittered(interval, random) : backoff.after(fetchFailures);
+        nextFetchTime = earlier(nextFetchTime, clock.instant().plus(delay));
     }
 
     synchronized void acceptStarted() {
         acceptNotBefore = clock.instant().plus(MINIMUM_GAP);
-        acceptAt = Instant.MAX;
+        nextAcceptTime = Instant.MAX;
     }
 
     synchronized void acceptEnded(boolean successful) {
         acceptFailures = successful ? 0 : acceptFailures + 1;
         if (!successful) {
-            acceptAt = earlier(acceptAt, clock.instant().plus(backoff.after(acceptFailures)));
+            nextAcceptTime = earlier(nextAcceptTime, clock.instant().plus(backoff.after(acceptFailures)));
         }
     }
 
     /** Whether a task is due. If the clock is set back, the task is delayed by no more than the longest wait. */
-    private boolean isDue(Instant at, Instant notBefore, Instant now) {
-        if (at.equals(Instant.MAX)) {
+    private boolean isDue(Instant scheduledTime, Instant notBefore, Instant now) {
+        if (scheduledTime.equals(Instant.MAX)) {
             return false;
         }
-        boolean clockSetBack = at.isAfter(now.plus(longestWait())) || notBefore.isAfter(now.plus(MINIMUM_GAP));
-        return clockSetBack || !(at.isAfter(now) || notBefore.isAfter(now));
+        boolean clockSetBack = scheduledTime.isAfter(now.plus(maxDelay())) || notBefore.isAfter(now.plus(MINIMUM_GAP));
+        return clockSetBack || !(scheduledTime.isAfter(now) || notBefore.isAfter(now));
     }
 
     /** An upper bound for all waits, including jitter. */
-    private Duration longestWait() {
+    private Duration maxDelay() {
         return interval.plus(interval.dividedBy(2));
     }
 
-    private long untilNext() {
+    private long millisUntilNextTask() {
         Instant now = clock.instant();
-        Instant next = earlier(later(fetchAt, fetchNotBefore), later(acceptAt, acceptNotBefore));
-        return next.isAfter(now.plusMillis(SLICE_MILLIS))
-                ? SLICE_MILLIS
+        Instant next = earlier(later(nextFetchTime, fetchNotBefore), later(nextAcceptTime, acceptNotBefore));
+        return next.isAfter(now.plusMillis(HEARTBEAT_MILLIS))
+                ? HEARTBEAT_MILLIS
                 : Math.max(1, now.until(next, ChronoUnit.MILLIS));
     }
 

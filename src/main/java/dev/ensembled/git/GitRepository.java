@@ -30,13 +30,13 @@ public final class GitRepository {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
     private static final long HEARTBEAT_MILLIS = 1_000;
 
-    /** Trees are read into memory, and are the largest objects that are read. */
-    private static final int LARGEST_IN_MEMORY = 16 * 1024 * 1024;
+    /** The size limit for objects that are loaded into memory. Trees are the largest objects that must be loaded. */
+    private static final int MAX_IN_MEMORY_BYTES = 16 * 1024 * 1024;
 
     static {
         IsolatedSystemReader.install();
         WindowCacheConfig cache = new WindowCacheConfig();
-        cache.setStreamFileThreshold(LARGEST_IN_MEMORY);
+        cache.setStreamFileThreshold(MAX_IN_MEMORY_BYTES);
         cache.install();
         FS.FileStoreAttributes.setBackground(true);
     }
@@ -44,9 +44,9 @@ public final class GitRepository {
     private final GitSettings settings;
     private final HttpClients clients;
     private final CommitOrder order;
-    private Thread stuck;
-    private CommitFiles previous;
-    private Optional<OversizedCommit> oversized = Optional.empty();
+    private Thread stuckThread;
+    private CommitFiles previousSnapshot;
+    private Optional<OversizedCommit> oversizedCommit = Optional.empty();
 
     /** Creates a repository that reads any commit, regardless of the previous one. */
     public GitRepository(GitSettings settings) {
@@ -56,16 +56,16 @@ public final class GitRepository {
     /**
      * Creates a repository that rejects rewritten history, unless the settings allow it.
      *
-     * @param accepted stores the last accepted commit
+     * @param acceptedCommits stores the last accepted commit
      */
-    public GitRepository(GitSettings settings, AcceptedCommits accepted) {
-        this(settings, accepted, settings.httpClients());
+    public GitRepository(GitSettings settings, AcceptedCommits acceptedCommits) {
+        this(settings, acceptedCommits, settings.httpClients());
     }
 
     /** Creates a repository that shares its HTTP client with other repositories on the same server. */
-    GitRepository(GitSettings settings, AcceptedCommits accepted, HttpClients clients) {
+    GitRepository(GitSettings settings, AcceptedCommits acceptedCommits, HttpClients clients) {
         this.settings = settings;
-        this.order = new CommitOrder(settings, accepted);
+        this.order = new CommitOrder(settings, acceptedCommits);
         this.clients = clients;
     }
 
@@ -82,7 +82,7 @@ public final class GitRepository {
         failIfStuck();
         Deadline deadline = Deadline.in(settings.timeout());
         FetchAttempt attempt = new FetchAttempt(
-                settings, clients.current(), deadline, order, Optional.ofNullable(previous), oversized);
+                settings, clients.current(), deadline, order, Optional.ofNullable(previousSnapshot), oversizedCommit);
         Thread thread = new Thread(attempt, "git-fetch");
         thread.setDaemon(true);
         thread.start();
@@ -96,12 +96,12 @@ public final class GitRepository {
             abandon(attempt, thread);
         }
         if (thread.isAlive()) {
-            throw attempt.timedOut();
+            throw attempt.timeoutFailure();
         }
-        stuck = null;
-        oversized = attempt.oversized();
-        previous = attempt.result();
-        return previous;
+        stuckThread = null;
+        oversizedCommit = attempt.oversizedCommit();
+        previousSnapshot = attempt.result();
+        return previousSnapshot;
     }
 
     /**
@@ -113,22 +113,22 @@ public final class GitRepository {
         try {
             order.accept();
         } catch (ExplainedException e) {
-            // A different daemon may have written the record, so the next fetch must check the commit against it.
-            previous = null;
+            // Another daemon may have written the record, so the next fetch must check the commit against it.
+            previousSnapshot = null;
             throw e;
         }
     }
 
     /** Frees the file contents of the last snapshot. Must be called once they have been parsed. */
     public void releaseText() {
-        if (previous != null) {
-            previous = previous.withoutText();
+        if (previousSnapshot != null) {
+            previousSnapshot = previousSnapshot.withoutText();
         }
     }
 
     /** Makes the next fetch verify that the clone is complete, even if there is no new commit. */
     public void verifyCloneNext() {
-        previous = null;
+        previousSnapshot = null;
     }
 
     /** Opens the repository that the last fetch read: the local clone, or the target of a {@code file:} URL. */
@@ -139,7 +139,7 @@ public final class GitRepository {
     }
 
     private void failIfStuck() throws ExplainedException {
-        if (stuck != null && stuck.isAlive()) {
+        if (stuckThread != null && stuckThread.isAlive()) {
             throw new ExplainedException(
                     "A cancelled fetch from " + settings.url() + " has not ended yet",
                     "Check the disk of " + settings.cacheDirectory()
@@ -160,7 +160,7 @@ public final class GitRepository {
     private void abandon(FetchAttempt attempt, Thread thread) throws InterruptedException {
         attempt.cancel();
         thread.interrupt();
-        stuck = thread;
+        stuckThread = thread;
         thread.join(CANCEL_TIMEOUT.toMillis());
     }
 }

@@ -47,7 +47,7 @@ public final class GitSource implements AutoCloseable {
     private volatile GitState state;
     private volatile Fetches fetches = new Fetches(0, 0, Duration.ZERO);
     private volatile Instant lastHeartbeat;
-    private Optional<CommitContent> lastRead = Optional.empty();
+    private Optional<CommitContent> lastCommit = Optional.empty();
 
     /**
      * Fetch statistics since the process started.
@@ -69,18 +69,18 @@ public final class GitSource implements AutoCloseable {
      * Creates a source that does nothing until it is started.
      *
      * @param scope the source's identity, and the state it shares with the daemon's other sources
-     * @param accepted stores the last accepted commit
+     * @param acceptedCommits stores the last accepted commit
      * @param parser parses the files of one commit; called by the source's thread
      */
     public GitSource(
             GitSettings settings,
             SourceScope scope,
-            AcceptedCommits accepted,
+            AcceptedCommits acceptedCommits,
             Parser parser,
             SourceStore store,
             Clock clock) {
         this.settings = settings;
-        this.repository = new GitRepository(settings, accepted);
+        this.repository = new GitRepository(settings, acceptedCommits);
         this.newestCommit = new NewestCommit(repository, parser);
         this.store = store;
         this.scope = scope;
@@ -158,7 +158,7 @@ public final class GitSource implements AutoCloseable {
 
     private void follow() {
         try {
-            for (FetchScheduler.Task task = next(); task != FetchScheduler.Task.END; task = next()) {
+            for (FetchScheduler.Task task = awaitNextTask(); task != FetchScheduler.Task.END; task = awaitNextTask()) {
                 if (task == FetchScheduler.Task.FETCH) {
                     fetch();
                 } else {
@@ -170,7 +170,7 @@ public final class GitSource implements AutoCloseable {
         }
     }
 
-    private FetchScheduler.Task next() throws InterruptedException {
+    private FetchScheduler.Task awaitNextTask() throws InterruptedException {
         return scheduler.await(this::heartbeat);
     }
 
@@ -180,17 +180,17 @@ public final class GitSource implements AutoCloseable {
         state = state.attempted(clock.instant());
         boolean successful = false;
         try {
-            CommitContent newest = newestCommit.read(lastRead, this::heartbeat);
-            state = state.succeeded(newest, clock.instant());
+            CommitContent latestCommit = newestCommit.read(lastCommit, this::heartbeat);
+            state = state.succeeded(latestCommit, clock.instant());
             successful = true;
-            if (!lastRead.equals(Optional.of(newest))) {
-                lastRead = Optional.of(newest);
+            if (!lastCommit.equals(Optional.of(latestCommit))) {
+                lastCommit = Optional.of(latestCommit);
                 scheduler.hintAccept();
             }
         } catch (ExplainedException e) {
-            failed(e.getMessage(), e.toDo(), e);
+            recordFetchFailure(e.getMessage(), e.toDo(), e);
         } catch (RuntimeException | Error e) {
-            failed(
+            recordFetchFailure(
                     DisplayText.oneLine("Fetch failed with an unexpected error: " + e),
                     "This is a bug in ensembled; please report it.",
                     e);
@@ -200,8 +200,8 @@ public final class GitSource implements AutoCloseable {
         }
     }
 
-    /** Repeated failures with the same message are logged as a warning only once. */
-    private void failed(String what, String toDo, Throwable cause) {
+    /** Records a fetch failure. Repeated failures with the same message are logged as a warning only once. */
+    private void recordFetchFailure(String what, String toDo, Throwable cause) {
         boolean repeated = state.fetchFailure()
                 .filter(previous -> previous.what().equals(what))
                 .isPresent();
@@ -218,10 +218,10 @@ public final class GitSource implements AutoCloseable {
 
     private void accept() {
         scheduler.acceptStarted();
-        boolean successful = lastRead.isEmpty();
+        boolean successful = lastCommit.isEmpty();
         try {
             successful = successful
-                    || scope.definitions().exclusively(this::heartbeat, () -> accept(lastRead.orElseThrow()));
+                    || scope.definitions().runExclusively(this::heartbeat, () -> accept(lastCommit.orElseThrow()));
         } catch (RetryLaterException e) {
             reportComparisonFailure(String.valueOf(e.getMessage()), null);
         } catch (RuntimeException | Error e) {
@@ -231,9 +231,9 @@ public final class GitSource implements AutoCloseable {
         }
     }
 
-    /** A repeated failure is logged as a warning only once. */
+    /** Records a failed comparison with the store. A repeated failure is logged as a warning only once. */
     private void reportComparisonFailure(String reason, Throwable bug) {
-        Optional<GitState.Failure> failure = storeFailure("Comparing the commit with the store failed: " + reason);
+        Optional<GitState.Failure> failure = newStoreFailure("Comparing the commit with the store failed: " + reason);
         boolean repeated = state.storeFailure().map(GitState.Failure::what).equals(failure.map(GitState.Failure::what));
         LogEntry.of("comparing the git commit with the store failed")
                 .with(LogKey.URL, settings.url())
@@ -246,23 +246,24 @@ public final class GitSource implements AutoCloseable {
         scope.definitions().publish(scope.origin(), commit.parsed());
         LeftoverSearch search =
                 new LeftoverSearch(settings, repository, commit.commit().id(), this::heartbeat);
-        MovedEnsembles moved = new MovedEnsembles(repository, scope, this::heartbeat);
-        StoreUpdate update = StoreUpdate.to(commit, store, state.ensembles(), scope, moved, search, this::heartbeat);
-        CommitContent compared = commit.with(update.violations());
-        lastRead = Optional.of(compared);
-        if (search.commitMissing()) {
+        MovedEnsembles movedEnsembles = new MovedEnsembles(repository, scope, this::heartbeat);
+        StoreUpdate update =
+                StoreUpdate.execute(commit, store, state.ensembles(), scope, movedEnsembles, search, this::heartbeat);
+        CommitContent comparedCommit = commit.withStoreViolations(update.violations());
+        lastCommit = Optional.of(comparedCommit);
+        if (search.isCommitMissing()) {
             repository.verifyCloneNext();
             scheduler.hintFetch();
         }
         state = state.stored(
                 update.ensembles(),
-                update.gone(),
-                compared.violations(),
-                update.failed().flatMap(this::storeFailure));
-        return update.isFinal() && !search.commitMissing();
+                update.goneEnsembles(),
+                comparedCommit.violations(),
+                update.failureSummary().flatMap(this::newStoreFailure));
+        return update.isFinal() && !search.isCommitMissing();
     }
 
-    private Optional<GitState.Failure> storeFailure(String what) {
+    private Optional<GitState.Failure> newStoreFailure(String what) {
         return Optional.of(new GitState.Failure(
                 what,
                 "Fix the reported problem, unless it is the connection to the store (on Kubernetes, the API server). The update is retried"

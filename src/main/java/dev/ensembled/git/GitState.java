@@ -184,7 +184,7 @@ public record GitState(
     }
 
     GitState succeeded(CommitContent content, Instant now) {
-        boolean same =
+        boolean sameCommit =
                 commit.map(Commit::id).equals(Optional.of(content.commit().id()));
         return new GitState(
                 url,
@@ -201,7 +201,7 @@ public record GitState(
                 content.notes(),
                 content.files(),
                 ensembles,
-                same ? gone : List.of());
+                sameCommit ? gone : List.of());
     }
 
     /**
@@ -212,7 +212,10 @@ public record GitState(
      * @param failure empty if all changes were stored
      */
     GitState stored(
-            List<Ensemble> now, List<String> newlyGone, List<Violation> allViolations, Optional<Failure> failure) {
+            List<Ensemble> newEnsembles,
+            List<String> newlyGone,
+            List<Violation> allViolations,
+            Optional<Failure> failure) {
         return new GitState(
                 url,
                 reference,
@@ -230,7 +233,7 @@ public record GitState(
                 allViolations,
                 notes,
                 files,
-                now,
+                newEnsembles,
                 Stream.concat(gone.stream(), newlyGone.stream()).distinct().toList());
     }
 }

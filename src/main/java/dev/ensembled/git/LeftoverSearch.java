@@ -56,14 +56,14 @@ final class LeftoverSearch implements Leftovers {
     }
 
     /** Whether the search found that the clone no longer has the commit. */
-    boolean commitMissing() {
+    boolean isCommitMissing() {
         return commitMissing;
     }
 
     @Override
     public Map<EnsembleId, Violation> find(Collection<Leftover> leftovers) {
-        try (Repository local = repository.open();
-                RevWalk commits = new RevWalk(local);
+        try (Repository gitRepository = repository.open();
+                RevWalk commits = new RevWalk(gitRepository);
                 TreeWalk files = new TreeWalk(commits.getObjectReader())) {
             files.addTree(commits.parseCommit(ObjectId.fromString(commit)).getTree());
             return new Walk(files, leftovers).run();
@@ -73,27 +73,27 @@ final class LeftoverSearch implements Leftovers {
                     .with(LogKey.REASON, DisplayText.oneLine(e.toString()))
                     .info(LOG);
             commitMissing = true;
-            return all(
+            return blockAllRemovals(
                     leftovers,
                     "the commit cannot be searched for leftovers, because the clone of the repository in "
                             + settings.cacheDirectory() + " is damaged; it is fetched again");
         }
     }
 
-    private Map<EnsembleId, Violation> all(Collection<Leftover> leftovers, String reason) {
+    private Map<EnsembleId, Violation> blockAllRemovals(Collection<Leftover> leftovers, String reason) {
         String file = settings.path().isEmpty() ? "." : settings.path();
-        Map<EnsembleId, Violation> all = new TreeMap<>();
-        leftovers.forEach(leftover ->
-                all.put(leftover.id(), new Violation(file, 1, 1, "", leftover.id() + " is not removed: " + reason)));
-        return all;
+        Map<EnsembleId, Violation> violations = new TreeMap<>();
+        leftovers.forEach(leftover -> violations.put(
+                leftover.id(), new Violation(file, 1, 1, "", leftover.id() + " is not removed: " + reason)));
+        return violations;
     }
 
     private final class Walk {
         private final TreeWalk files;
         private final Collection<Leftover> leftovers;
-        private final Map<EnsembleId, Violation> found = new TreeMap<>();
-        private long bytes;
-        private int count;
+        private final Map<EnsembleId, Violation> violationsById = new TreeMap<>();
+        private long searchedBytes;
+        private int entryCount;
 
         Walk(TreeWalk files, Collection<Leftover> leftovers) {
             this.files = files;
@@ -102,56 +102,56 @@ final class LeftoverSearch implements Leftovers {
 
         Map<EnsembleId, Violation> run() throws IOException {
             while (files.next()) {
-                if (count++ % FILES_PER_HEARTBEAT == 0) {
+                if (entryCount++ % FILES_PER_HEARTBEAT == 0) {
                     heartbeat.run();
                 }
                 String path = files.getPathString();
                 if (files.getFileMode(0) == FileMode.TREE) {
-                    if (leadsTo(path) || isBelow(path)) {
+                    if (isOnConfiguredPath(path) || isBelowConfiguredPath(path)) {
                         files.enterSubtree();
                     }
-                } else if (isBelow(path)) {
-                    add(leftover -> hidden(leftover, path));
+                } else if (isBelowConfiguredPath(path)) {
+                    collectViolations(leftover -> checkHidden(leftover, path));
                     search(path);
                 }
-                if (bytes > MAX_BYTES) {
-                    return all(
+                if (searchedBytes > MAX_BYTES) {
+                    return blockAllRemovals(
                             leftovers,
                             "there are more than " + MAX_BYTES / (1024 * 1024)
                                     + " MiB of files to search for leftovers;"
                                     + " set the path to a directory that contains only specs");
                 }
             }
-            return found;
+            return violationsById;
         }
 
-        private boolean leadsTo(String directory) {
+        private boolean isOnConfiguredPath(String directory) {
             return settings.path().startsWith(directory + "/")
                     || settings.path().equals(directory);
         }
 
-        private boolean isBelow(String path) {
+        private boolean isBelowConfiguredPath(String path) {
             return settings.path().isEmpty() || path.startsWith(settings.path() + "/");
         }
 
         /** Returns a violation if the non-directory entry at {@code path} replaced a parent directory of the file. */
-        private Optional<Violation> hidden(Leftover leftover, String path) {
+        private Optional<Violation> checkHidden(Leftover leftover, String path) {
             return leftover.path().startsWith(path + "/") ? Optional.of(leftover.hiddenBy(path)) : Optional.empty();
         }
 
         private void search(String path) throws IOException {
             boolean file = (files.getFileMode(0).getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE;
-            Optional<byte[]> content = file ? content() : Optional.empty();
-            Optional<SearchedFile> searched = content.map(read -> SearchedFile.of(path, read));
-            add(leftover -> searched.map(leftover::in).orElseGet(() -> leftover.unseen(path)));
-            bytes += content.map(read -> read.length).orElse(0);
+            Optional<byte[]> content = file ? readContent() : Optional.empty();
+            Optional<SearchedFile> searchedFile = content.map(data -> SearchedFile.of(path, data));
+            collectViolations(leftover -> searchedFile.map(leftover::in).orElseGet(() -> leftover.unseen(path)));
+            searchedBytes += content.map(data -> data.length).orElse(0);
         }
 
         /**
          * Returns the current file's content; empty if it exceeds the size limit for specs, or was not fetched because
          * of its size.
          */
-        private Optional<byte[]> content() throws IOException {
+        private Optional<byte[]> readContent() throws IOException {
             try {
                 ObjectReader objects = files.getObjectReader();
                 ObjectId file = files.getObjectId(0);
@@ -163,10 +163,10 @@ final class LeftoverSearch implements Leftovers {
             }
         }
 
-        private void add(Function<Leftover, Optional<Violation>> finder) {
+        private void collectViolations(Function<Leftover, Optional<Violation>> finder) {
             for (Leftover leftover : leftovers) {
-                if (!found.containsKey(leftover.id())) {
-                    finder.apply(leftover).ifPresent(violation -> found.put(leftover.id(), violation));
+                if (!violationsById.containsKey(leftover.id())) {
+                    finder.apply(leftover).ifPresent(violation -> violationsById.put(leftover.id(), violation));
                 }
             }
         }

@@ -43,19 +43,20 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
     private static final Logger LOG = Logger.getLogger(MovedEnsembles.class);
 
     /** Returns what the other sources define, including what they will define when they read this commit. */
-    SourceContext context(CommitContent commit, List<StoredEnsemble> stored) {
-        SourceContext known = scope.definitions().around(scope.origin().name(), scope.namespaces());
-        List<Leftover> gone = deletable(commit, stored);
-        if (gone.isEmpty()) {
-            return known;
+    SourceContext context(CommitContent commit, List<StoredEnsemble> storedEnsembles) {
+        SourceContext currentContext = scope.definitions().around(scope.origin().name(), scope.namespaces());
+        List<Leftover> candidates = findDeletable(commit, storedEnsembles);
+        if (candidates.isEmpty()) {
+            return currentContext;
         }
-        Map<EnsembleId, Definition> definitions = new HashMap<>(known.definitions());
-        Set<String> read = new HashSet<>(known.read());
+        Map<EnsembleId, Definition> definitions = new HashMap<>(currentContext.definitions());
+        Set<String> readSources = new HashSet<>(currentContext.read());
         for (Neighbor neighbor : scope.neighbors()) {
             try {
-                for (SourceFile file : files(commit.commit().id(), neighbor.path())) {
+                for (SourceFile file : readFiles(commit.commit().id(), neighbor.path())) {
                     heartbeat.run();
-                    moved(gone, file, neighbor).forEach(id -> definitions.putIfAbsent(id, definition(neighbor, file)));
+                    findMoved(candidates, file, neighbor)
+                            .forEach(id -> definitions.putIfAbsent(id, createDefinition(neighbor, file)));
                 }
             } catch (IOException | ExplainedException e) {
                 LogEntry.of("cannot read the directory of another source, no ensemble is deleted")
@@ -63,32 +64,32 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
                         .with(LogKey.COMMIT, commit.commit().id())
                         .with(LogKey.REASON, DisplayText.oneLine(e.toString()))
                         .warn(LOG);
-                read.remove(neighbor.name());
+                readSources.remove(neighbor.name());
             }
         }
-        return new SourceContext(known.namespaces(), definitions, read);
+        return new SourceContext(currentContext.namespaces(), definitions, readSources);
     }
 
     /** Returns this source's ensembles that the commit no longer defines and whose deletion policy is Delete. */
-    private List<Leftover> deletable(CommitContent commit, List<StoredEnsemble> stored) {
-        Set<EnsembleId> defined =
+    private List<Leftover> findDeletable(CommitContent commit, List<StoredEnsemble> storedEnsembles) {
+        Set<EnsembleId> definedIds =
                 commit.parsed().ensembles().stream().map(Found::id).collect(Collectors.toSet());
-        return stored.stream()
-                .filter(ensemble ->
-                        ensemble.spec().deletionPolicy() == DeletionPolicy.Delete && !defined.contains(ensemble.id()))
+        return storedEnsembles.stream()
+                .filter(ensemble -> ensemble.spec().deletionPolicy() == DeletionPolicy.Delete
+                        && !definedIds.contains(ensemble.id()))
                 .flatMap(ensemble -> ensemble.source().stream()
                         .filter(source -> !scope.origin().isFromDifferentSource(source))
                         .map(source -> new Leftover(ensemble.id(), source.path())))
                 .toList();
     }
 
-    private List<SourceFile> files(String id, String path) throws IOException, ExplainedException {
-        try (Repository local = repository.open();
-                RevWalk commits = new RevWalk(local)) {
+    private List<SourceFile> readFiles(String id, String path) throws IOException, ExplainedException {
+        try (Repository gitRepository = repository.open();
+                RevWalk commits = new RevWalk(gitRepository)) {
             RevCommit commit = commits.parseCommit(ObjectId.fromString(id));
             if (!path.isEmpty()) {
-                try (TreeWalk found = TreeWalk.forPath(commits.getObjectReader(), path, commit.getTree())) {
-                    if (found == null || !found.isSubtree()) {
+                try (TreeWalk entry = TreeWalk.forPath(commits.getObjectReader(), path, commit.getTree())) {
+                    if (entry == null || !entry.isSubtree()) {
                         return List.of();
                     }
                 }
@@ -104,18 +105,18 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
      * Returns the ensembles that moved to this file. A file that was moved and broken in the same commit counts if its
      * text appears to mention the ensemble.
      */
-    private static List<EnsembleId> moved(List<Leftover> gone, SourceFile file, Neighbor neighbor) {
-        List<Leftover> named = gone.stream()
+    private static List<EnsembleId> findMoved(List<Leftover> candidates, SourceFile file, Neighbor neighbor) {
+        List<Leftover> mentionedEnsembles = candidates.stream()
                 .filter(ensemble -> file.text().contains(ensemble.id().name()))
                 .toList();
-        if (named.isEmpty()) {
+        if (mentionedEnsembles.isEmpty()) {
             return List.of();
         }
         ParsedCommit parsed = neighbor.specs().read(List.of(file));
         boolean unidentified =
                 parsed.invalid().isEmpty() && !parsed.invalidPaths().isEmpty();
         SearchedFile text = SearchedFile.of(file.path(), file.text().getBytes(StandardCharsets.UTF_8));
-        return named.stream()
+        return mentionedEnsembles.stream()
                 .filter(ensemble ->
                         parsed.ensembles().stream().anyMatch(found -> found.id().equals(ensemble.id()))
                                 || parsed.invalid().contains(ensemble.id())
@@ -124,8 +125,11 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
                 .toList();
     }
 
-    /** Marked invalid so that it does not compete for the ensemble: the other source has not checked the commit yet. */
-    private Definition definition(Neighbor neighbor, SourceFile file) {
+    /**
+     * Creates a definition that is marked as invalid, so that it does not compete for the ensemble. The other source
+     * has not validated the commit yet.
+     */
+    private Definition createDefinition(Neighbor neighbor, SourceFile file) {
         return new Definition(neighbor.name(), scope.origin().others().get(neighbor.name()), file.path(), false);
     }
 }

@@ -32,28 +32,28 @@ final class NewestCommit {
     /**
      * Reads the newest commit.
      *
-     * @param last the commit that was read last; returned if there is no newer one
+     * @param lastCommit the commit that was read last; returned if there is no newer one
      * @param heartbeat called about every second
      */
-    CommitContent read(Optional<CommitContent> last, Runnable heartbeat)
+    CommitContent read(Optional<CommitContent> lastCommit, Runnable heartbeat)
             throws ExplainedException, InterruptedException {
         CommitFiles snapshot = repository.fetch(heartbeat);
-        Optional<CommitContent> unchanged =
-                last.filter(content -> content.commit().id().equals(snapshot.commit()));
-        if (unchanged.isPresent()) {
-            return unchanged.get();
+        Optional<CommitContent> unchangedCommit =
+                lastCommit.filter(content -> content.commit().id().equals(snapshot.commit()));
+        if (unchangedCommit.isPresent()) {
+            return unchangedCommit.get();
         }
-        ParsedCommit parsed = parse(snapshot, heartbeat);
+        ParsedCommit parsedCommit = parse(snapshot, heartbeat);
         repository.accept();
         repository.releaseText();
-        CommitContent read = CommitContent.of(snapshot, parsed);
+        CommitContent newCommit = CommitContent.of(snapshot, parsedCommit);
         LogEntry.of("git commit read")
                 .with(LogKey.COMMIT, snapshot.commit())
                 .with(LogKey.FILES, snapshot.files().size())
-                .with(LogKey.VIOLATIONS, parsed.violations().size())
-                .with(LogKey.SIGNER, read.commit().signer().orElse("not required"))
+                .with(LogKey.VIOLATIONS, parsedCommit.violations().size())
+                .with(LogKey.SIGNER, newCommit.commit().signer().orElse("not required"))
                 .info(LOG);
-        return read;
+        return newCommit;
     }
 
     private ParsedCommit parse(CommitFiles snapshot, Runnable heartbeat) throws ExplainedException {

@@ -33,43 +33,44 @@ public final class SampleRepository {
      *
      * @throws IOException if the sample cannot be read or the repository cannot be written
      */
-    public static void create(Path bare, Path sample) throws IOException {
-        if (Files.exists(bare.resolve("HEAD"))) {
+    public static void create(Path gitDirectory, Path sample) throws IOException {
+        if (Files.exists(gitDirectory.resolve("HEAD"))) {
             return;
         }
         if (!Files.isDirectory(sample)) {
             throw new IOException("sample repository " + sample + " not found");
         }
         // Create it atomically: without its first commit, the repository would look as if someone had emptied it.
-        Path temporary = bare.resolveSibling(bare.getFileName() + ".new");
-        FileUtils.delete(temporary.toFile(), FileUtils.RECURSIVE | FileUtils.SKIP_MISSING);
-        commitTo(temporary, sample);
-        Files.deleteIfExists(bare);
-        Files.move(temporary, bare);
+        Path temporaryDirectory = gitDirectory.resolveSibling(gitDirectory.getFileName() + ".new");
+        FileUtils.delete(temporaryDirectory.toFile(), FileUtils.RECURSIVE | FileUtils.SKIP_MISSING);
+        createWithInitialCommit(temporaryDirectory, sample);
+        Files.deleteIfExists(gitDirectory);
+        Files.move(temporaryDirectory, gitDirectory);
     }
 
-    private static void commitTo(Path bare, Path sample) throws IOException {
+    private static void createWithInitialCommit(Path gitDirectory, Path sample) throws IOException {
         try (Repository repository = new FileRepositoryBuilder()
-                        .setGitDir(bare.toFile())
+                        .setGitDir(gitDirectory.toFile())
                         .setBare()
                         .build();
                 ObjectInserter inserter = repository.newObjectInserter()) {
             repository.create(true);
-            ObjectId commit = commit(inserter, tree(inserter, sample));
+            ObjectId commit = insertCommit(inserter, insertTree(inserter, sample));
             inserter.flush();
             repository.updateRef(Constants.HEAD).link(BRANCH);
-            RefUpdate main = repository.updateRef(BRANCH);
-            main.setNewObjectId(commit);
-            if (main.update() != RefUpdate.Result.NEW) {
-                throw new IOException("cannot create the branch main: " + main.getResult());
+            RefUpdate branchUpdate = repository.updateRef(BRANCH);
+            branchUpdate.setNewObjectId(commit);
+            if (branchUpdate.update() != RefUpdate.Result.NEW) {
+                throw new IOException("cannot create the branch main: " + branchUpdate.getResult());
             }
         }
     }
 
     /** Whether the repository still has only its initial commit. */
-    public static boolean isUntouched(Path bare) {
-        try (Repository repository =
-                        new FileRepositoryBuilder().setGitDir(bare.toFile()).build();
+    public static boolean isUntouched(Path gitDirectory) {
+        try (Repository repository = new FileRepositoryBuilder()
+                        .setGitDir(gitDirectory.toFile())
+                        .build();
                 RevWalk commits = new RevWalk(repository)) {
             ObjectId head = repository.resolve(BRANCH);
             return head != null
@@ -80,7 +81,7 @@ public final class SampleRepository {
         }
     }
 
-    private static ObjectId commit(ObjectInserter inserter, ObjectId tree) throws IOException {
+    private static ObjectId insertCommit(ObjectInserter inserter, ObjectId tree) throws IOException {
         PersonIdent author = new PersonIdent("ensembled", "ensembled@localhost");
         CommitBuilder commit = new CommitBuilder();
         commit.setTreeId(tree);
@@ -90,10 +91,10 @@ public final class SampleRepository {
         return inserter.insert(commit);
     }
 
-    private static ObjectId tree(ObjectInserter inserter, Path sample) throws IOException {
+    private static ObjectId insertTree(ObjectInserter inserter, Path sample) throws IOException {
         DirCache index = DirCache.newInCore();
         DirCacheBuilder builder = index.builder();
-        for (Path file : files(sample)) {
+        for (Path file : listFiles(sample)) {
             String path = sample.relativize(file).toString().replace('\\', '/');
             DirCacheEntry entry = new DirCacheEntry(path);
             entry.setFileMode(Files.isExecutable(file) ? FileMode.EXECUTABLE_FILE : FileMode.REGULAR_FILE);
@@ -104,7 +105,7 @@ public final class SampleRepository {
         return index.writeTree(inserter);
     }
 
-    private static List<Path> files(Path directory) throws IOException {
+    private static List<Path> listFiles(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile).sorted().toList();
         } catch (UncheckedIOException e) {

@@ -19,32 +19,35 @@ import java.util.function.BooleanSupplier;
  * Thread-safe, and kept in memory.
  */
 public final class SharedDefinitions {
-    private static final long SLICE_MILLIS = 1000;
+    private static final long HEARTBEAT_MILLIS = 1000;
 
-    private final Map<String, Map<EnsembleId, Definition>> bySource = new TreeMap<>();
+    private final Map<String, Map<EnsembleId, Definition>> definitionsBySource = new TreeMap<>();
     private final Map<String, Runnable> listeners = new HashMap<>();
     private final ReentrantLock storeLock = new ReentrantLock(true);
 
     /** Registers a callback that runs, on any thread, when the definitions of another source change. */
-    synchronized void listen(String source, Runnable changed) {
-        listeners.put(source, changed);
+    synchronized void listen(String source, Runnable listener) {
+        listeners.put(source, listener);
     }
 
     /** Replaces a source's definitions with those of a commit. */
-    void publish(Origin origin, ParsedCommit parsed) {
+    void publish(Origin origin, ParsedCommit parsedCommit) {
         if (origin.others().isEmpty()) {
             return;
         }
         Map<EnsembleId, Definition> definitions = new HashMap<>();
-        parsed.ensembles()
-                .forEach(found -> definitions.put(
-                        found.id(), new Definition(origin.name(), origin.source(), found.path(), true)));
-        parsed.invalid().forEach(id -> definitions.put(id, new Definition(origin.name(), origin.source(), "", false)));
+        parsedCommit
+                .ensembles()
+                .forEach(ensemble -> definitions.put(
+                        ensemble.id(), new Definition(origin.name(), origin.source(), ensemble.path(), true)));
+        parsedCommit
+                .invalid()
+                .forEach(id -> definitions.put(id, new Definition(origin.name(), origin.source(), "", false)));
         synchronized (this) {
-            if (!definitions.equals(bySource.put(origin.name(), definitions))) {
-                listeners.forEach((name, changed) -> {
+            if (!definitions.equals(definitionsBySource.put(origin.name(), definitions))) {
+                listeners.forEach((name, listener) -> {
                     if (!name.equals(origin.name())) {
-                        changed.run();
+                        listener.run();
                     }
                 });
             }
@@ -53,14 +56,14 @@ public final class SharedDefinitions {
 
     /** Returns the definitions of all other sources. A valid definition takes precedence over an invalid one. */
     public synchronized SourceContext around(String source, Set<String> namespaces) {
-        Map<EnsembleId, Definition> others = new HashMap<>();
-        bySource.forEach((name, definitions) -> {
+        Map<EnsembleId, Definition> otherDefinitions = new HashMap<>();
+        definitionsBySource.forEach((name, definitions) -> {
             if (!name.equals(source)) {
-                definitions.forEach((id, definition) ->
-                        others.merge(id, definition, (first, next) -> first.valid() || !next.valid() ? first : next));
+                definitions.forEach((id, definition) -> otherDefinitions.merge(
+                        id, definition, (first, next) -> first.valid() || !next.valid() ? first : next));
             }
         });
-        return new SourceContext(namespaces, others, bySource.keySet());
+        return new SourceContext(namespaces, otherDefinitions, definitionsBySource.keySet());
     }
 
     /**
@@ -70,9 +73,9 @@ public final class SharedDefinitions {
      * @param heartbeat called about every second while waiting for the lock
      * @return the comparison's result; false if the source is stopped while waiting
      */
-    boolean exclusively(Runnable heartbeat, BooleanSupplier comparison) {
+    boolean runExclusively(Runnable heartbeat, BooleanSupplier comparison) {
         try {
-            while (!storeLock.tryLock(SLICE_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!storeLock.tryLock(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)) {
                 heartbeat.run();
             }
         } catch (InterruptedException e) {

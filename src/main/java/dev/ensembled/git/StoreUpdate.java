@@ -45,7 +45,7 @@ final class StoreUpdate {
     private final AcceptanceResult decision;
     private final Map<EnsembleId, SourceStatus> sources = new TreeMap<>();
     private final Map<EnsembleId, String> failures = new TreeMap<>();
-    private final List<String> gone = new ArrayList<>();
+    private final List<String> goneEnsembles = new ArrayList<>();
     private boolean anyRejected;
 
     private StoreUpdate(SourceChanges store, AcceptanceResult decision) {
@@ -56,39 +56,43 @@ final class StoreUpdate {
     /**
      * Works out what a commit changes in the store, and applies the changes in order.
      *
-     * @param before the ensembles after the previous update, whose failures are already logged
+     * @param previousEnsembles the ensembles after the previous update, whose failures are already logged
      * @param scope the scope of the commit's source; ensembles of other installations are excluded
      * @param heartbeat called before each change
      */
-    static StoreUpdate to(
+    static StoreUpdate execute(
             CommitContent commit,
             SourceStore store,
-            List<GitState.Ensemble> before,
+            List<GitState.Ensemble> previousEnsembles,
             SourceScope scope,
-            MovedEnsembles moved,
+            MovedEnsembles movedEnsembles,
             Leftovers leftovers,
             Runnable heartbeat) {
-        List<StoredEnsemble> all = store.list();
-        Set<EnsembleId> relabelled = commit.parsed().ensembles().stream()
+        List<StoredEnsemble> allEnsembles = store.list();
+        Set<EnsembleId> relabelledIds = commit.parsed().ensembles().stream()
                 .map(Found::resource)
                 .filter(resource -> !hasMetadata(store, resource))
                 .map(ZooKeeperEnsemble::id)
                 .collect(Collectors.toSet());
-        List<StoredEnsemble> stored = all.stream()
-                .map(ensemble -> relabelled.contains(ensemble.id()) ? ensemble.asEdited() : ensemble)
+        List<StoredEnsemble> storedEnsembles = allEnsembles.stream()
+                .map(ensemble -> relabelledIds.contains(ensemble.id()) ? ensemble.asEdited() : ensemble)
                 .toList();
-        Commit toAccept =
-                new Commit(commit.commit().id(), scope.origin(), commit.unread(), moved.context(commit, stored));
-        StoreUpdate update =
-                new StoreUpdate(store.decidedOn(all), Acceptance.decide(toAccept, commit.parsed(), stored, leftovers));
-        all.forEach(ensemble -> ensemble.source()
+        Commit candidateCommit = new Commit(
+                commit.commit().id(), scope.origin(), commit.unread(), movedEnsembles.context(commit, storedEnsembles));
+        StoreUpdate update = new StoreUpdate(
+                store.decidedOn(allEnsembles),
+                Acceptance.decide(candidateCommit, commit.parsed(), storedEnsembles, leftovers));
+        allEnsembles.forEach(ensemble -> ensemble.source()
                 .filter(source -> !scope.origin().isFromDifferentSource(source))
                 .ifPresent(source -> update.sources.put(ensemble.id(), source)));
-        update.applyAll(before, heartbeat);
+        update.applyAll(previousEnsembles, heartbeat);
         return update;
     }
 
-    /** An unreadable ensemble must not delay the others: its change is attempted and fails on its own. */
+    /**
+     * Treats an unreadable ensemble as lacking the metadata, so that its change fails separately and does not delay the
+     * other ensembles.
+     */
     private static boolean hasMetadata(SourceStore store, ZooKeeperEnsemble resource) {
         try {
             return store.hasMetadata(resource);
@@ -97,7 +101,7 @@ final class StoreUpdate {
         }
     }
 
-    private void applyAll(List<GitState.Ensemble> before, Runnable heartbeat) {
+    private void applyAll(List<GitState.Ensemble> previousEnsembles, Runnable heartbeat) {
         for (Change change : decision.changes()) {
             heartbeat.run();
             try {
@@ -112,7 +116,7 @@ final class StoreUpdate {
             } catch (RetryLaterException e) {
                 recordFailure(change, e);
                 Optional<String> reason = Optional.of(failures.get(change.id()));
-                boolean repeated = before.stream()
+                boolean repeated = previousEnsembles.stream()
                         .anyMatch(ensemble -> ensemble.id().equals(change.id())
                                 && ensemble.storeFailure().equals(reason));
                 LogEntry.of("git change not stored, trying again")
@@ -144,38 +148,39 @@ final class StoreUpdate {
     }
 
     /**
-     * Rule 11: the stored spec stays in effect, with the reason in its status. The next comparison retries the file.
+     * Keeps the stored spec in effect and records the reason in its status (rule 11). The next comparison retries the
+     * file.
      */
-    private void holdRejected(Change change, String why) {
+    private void holdRejected(Change change, String rejectionReason) {
         anyRejected = true;
         String path = change.source().path();
-        SourceStatus before = sources.get(change.id());
-        if (before == null) {
-            logRejection(change, why);
-            failures.put(change.id(), why);
+        SourceStatus previousStatus = sources.get(change.id());
+        if (previousStatus == null) {
+            logRejection(change, rejectionReason);
+            failures.put(change.id(), rejectionReason);
             sources.put(change.id(), new SourceStatus(null, path, null, null));
             return;
         }
-        String message =
-                "The last good spec stays in force, because the API server rejected the spec in " + path + ": " + why;
-        SourceStatus held = before.with(SourceState.Held.name(), message);
-        if (!held.equals(before)) {
-            logRejection(change, why);
-            apply(new Hold(change.id(), held));
+        String message = "The last good spec stays in force, because the API server rejected the spec in " + path + ": "
+                + rejectionReason;
+        SourceStatus heldStatus = previousStatus.with(SourceState.Held.name(), message);
+        if (!heldStatus.equals(previousStatus)) {
+            logRejection(change, rejectionReason);
+            apply(new Hold(change.id(), heldStatus));
         }
     }
 
-    private static void logRejection(Change change, String why) {
+    private static void logRejection(Change change, String rejectionReason) {
         LogEntry.of("git change refused")
                 .with(LogKey.ENSEMBLE, change.id())
                 .with(LogKey.PATH, change.source().path())
-                .with(LogKey.REASON, why)
+                .with(LogKey.REASON, rejectionReason)
                 .warn(LOG);
     }
 
     /**
-     * Whether nothing is left to retry. A rejected spec is retried, because the store may accept it later, for example
-     * after a cluster policy changes.
+     * Whether there is nothing left to retry. A rejected spec is retried, because the store may accept it later, for
+     * example after a cluster policy change.
      */
     boolean isFinal() {
         return failures.isEmpty() && !anyRejected && !decision.contested();
@@ -203,7 +208,7 @@ final class StoreUpdate {
                 .with(LogKey.REASON, Optional.ofNullable(source.message()).orElse(""))
                 .info(LOG);
         if (change instanceof Remove || change instanceof Orphan) {
-            gone.add(change.id() + (change instanceof Remove ? " removed" : " orphaned"));
+            goneEnsembles.add(change.id() + (change instanceof Remove ? " removed" : " orphaned"));
         }
         if (change instanceof Remove) {
             sources.remove(change.id());
@@ -221,12 +226,12 @@ final class StoreUpdate {
     }
 
     /** Returns a line for each ensemble that was orphaned or removed. */
-    List<String> gone() {
-        return gone;
+    List<String> goneEnsembles() {
+        return goneEnsembles;
     }
 
     /** Returns a summary of the failures; empty if there were none. */
-    Optional<String> failed() {
+    Optional<String> failureSummary() {
         return failures.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Changes of " + failures.size() + " ensembles could not be stored; first failure: "

@@ -89,7 +89,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     private static final Set<State> UP_TO_DATE = Set.of(State.CURRENT, State.LAGGING);
 
     private final ClusterCache cache;
-    private final FreshObjects fresh;
+    private final FreshObjects freshObjects;
     private final Clock clock;
     private final Members members;
     private final Topologies topologies;
@@ -98,7 +98,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     private final Claims claims;
     private final RevisionNames revisions;
     private final CurrentShapes shapes;
-    private final DriftConflict conflict;
+    private final DriftConflict driftConflict;
     private final LastComparisons comparisons;
     private final RecentWrites writes;
     private final Disruptions disruptions;
@@ -121,7 +121,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
         this.cache = cache;
         this.comparisons = new LastComparisons(cache.inMemory());
         this.writes = new RecentWrites(cache.inMemory());
-        this.fresh = new FreshObjects(client);
+        this.freshObjects = new FreshObjects(client);
         this.clock = clock;
         this.members = new Members(servers, new PodEvents(client, clock), new ServerLog(client, clock), clock);
         this.topologies = new Topologies(client, cache.inMemory(), clock);
@@ -129,50 +129,57 @@ public final class KubernetesPlatform implements Platform, DryRun {
         this.secrets = ServerSecrets.of(client, clock);
         this.claims = new Claims(client);
         this.revisions = new RevisionNames(client, clock);
-        this.shapes = new CurrentShapes(fresh, claims, secrets);
-        this.conflict = new DriftConflict(clock);
+        this.shapes = new CurrentShapes(freshObjects, claims, secrets);
+        this.driftConflict = new DriftConflict(clock);
         this.disruptions = new Disruptions(client, writes);
         this.permits = new SpentPermits(client, writes, clock);
         this.connections = new ConnectionMaps(client, cache.inMemory(), clock);
-        this.steps = new KubernetesSteps(client, administration, shapes, writes, conflict);
+        this.steps = new KubernetesSteps(client, administration, shapes, writes, driftConflict);
     }
 
     @Override
     public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
         ObjectNames names = ObjectNames.of(desired);
-        EnsembleObjects live = read(names, mode);
-        Workload servers = Workload.of(live);
+        EnsembleObjects liveObjects = readObjects(names, mode);
+        Workload servers = Workload.of(liveObjects);
         // Resolve the names first, so that a slow DNS lookup does not make the servers' responses stale.
-        Set<String> unresolved = dns.unresolved(names, live.pods(), mode);
-        List<Member> observedMembers = members.of(desired, names, live, status, unresolved, () -> secrets.certificates()
-                .access(desired));
-        List<Volume> volumes = Volumes.of(names, live.claims(), live.statefulSet(), clock.instant());
-        boolean remains = live.statefulSet().isPresent()
-                || !live.pods().isEmpty()
-                || !live.claims().isEmpty()
+        Set<String> unresolvedNames = dns.unresolved(names, liveObjects.pods(), mode);
+        List<Member> observedMembers =
+                members.of(desired, names, liveObjects, status, unresolvedNames, () -> secrets.certificates()
+                        .access(desired));
+        List<Volume> volumes = Volumes.of(names, liveObjects.claims(), liveObjects.statefulSet(), clock.instant());
+        boolean hasObjects = liveObjects.statefulSet().isPresent()
+                || !liveObjects.pods().isEmpty()
+                || !liveObjects.claims().isEmpty()
                 || hasRestoredVolumes(desired, status);
-        int wanted = ReplicaCount.wanted(desired, observedMembers, status, remains, volumes);
-        int tolerated = ToleratedDisruptions.of(desired, observedMembers, status, clock.instant());
-        Differences states = states(desired, live, wanted, tolerated, status.wasBootstrapped());
-        Optional<Revision> target = target(states.objects(), live);
-        List<Member> unified = target.map(now -> revisions.unified(names.id().namespace(), observedMembers, now))
+        int desiredReplicas = ReplicaCount.wanted(desired, observedMembers, status, hasObjects, volumes);
+        int toleratedDisruptions = ToleratedDisruptions.of(desired, observedMembers, status, clock.instant());
+        Differences states = computeDifferences(
+                desired, liveObjects, desiredReplicas, toleratedDisruptions, status.wasBootstrapped());
+        Optional<Revision> target = findTargetRevision(states.objects(), liveObjects);
+        List<Member> normalizedMembers = target.map(
+                        revision -> revisions.unified(names.id().namespace(), observedMembers, revision))
                 .orElse(observedMembers);
         Optional<Unreleased> unreleased = states.unreleased().isEmpty()
                 ? Optional.empty()
-                : Optional.of(Unreleased.of(states.aspects(), unified, states.unreleased()));
+                : Optional.of(Unreleased.of(states.aspects(), normalizedMembers, states.unreleased()));
         Observed observed = new Observed(
                 states.objects(),
                 new Revisions(
-                        target, unreleased, target.flatMap(now -> fallback(names, live, observedMembers, now, status))),
-                unified,
-                Budgets.of(names, live),
-                live.statefulSet()
-                        .map(set -> new Replicas(
-                                ObjectShapes.replicas(set),
-                                StatefulSetOperations.version(set),
-                                IncompletePods.of(desired, live)))
+                        target,
+                        unreleased,
+                        target.flatMap(revision ->
+                                findFallbackRevision(names, liveObjects, observedMembers, revision, status))),
+                normalizedMembers,
+                Budgets.of(names, liveObjects),
+                liveObjects
+                        .statefulSet()
+                        .map(statefulSet -> new Replicas(
+                                ObjectShapes.replicas(statefulSet),
+                                StatefulSetOperations.version(statefulSet),
+                                IncompletePods.of(desired, liveObjects)))
                         .orElse(Replicas.NONE),
-                remains,
+                hasObjects,
                 volumes,
                 secrets.certificates().inUse(desired, servers.certificates()),
                 secrets.problemOfUsers(desired, servers),
@@ -181,11 +188,11 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 desired,
                 observed.withConnection(Connections.of(desired, observedMembers, status.connection())),
                 names,
-                live,
+                liveObjects,
                 mode);
     }
 
-    /** Whether a new ensemble's PVCs already exist. The StatefulSet would use them, so they may bring data. */
+    /** Whether a new ensemble's PVCs already exist. The StatefulSet would use them, and they may contain data. */
     private boolean hasRestoredVolumes(Desired desired, EnsembleStatus status) {
         boolean isNew = !status.wasBootstrapped() && status.memory().bootstrapVoters() == null;
         return isNew
@@ -214,9 +221,10 @@ public final class KubernetesPlatform implements Platform, DryRun {
     @Override
     public Revision targetRevision(Desired desired) {
         return ApiFailure.calling("read the objects of " + desired.id(), () -> {
-            Shape now = shapes.of(desired, desired.members().size());
-            Shape finalShape =
-                    now.with(now.tls().withQuorum(QuorumTls.of(desired.spec()))).withWantedVolumes(desired);
+            Shape currentShape = shapes.of(desired, desired.members().size());
+            Shape finalShape = currentShape
+                    .with(currentShape.tls().withQuorum(QuorumTls.of(desired.spec())))
+                    .withWantedVolumes(desired);
             return new Revision("wanted", Manifests.of(desired, finalShape).aspects());
         });
     }
@@ -235,62 +243,75 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 "read Secret/" + names.superSecret(), () -> secrets.superUser().passwords(names));
     }
 
-    private Differences states(Desired desired, EnsembleObjects live, int wanted, int tolerated, boolean formed) {
-        Workload servers = Workload.of(live);
+    private Differences computeDifferences(
+            Desired desired,
+            EnsembleObjects liveObjects,
+            int desiredReplicas,
+            int toleratedDisruptions,
+            boolean bootstrapped) {
+        Workload servers = Workload.of(liveObjects);
         return ApiFailure.calling("read a Secret of " + desired.id(), () -> {
-            Shape shape = shapes.of(desired, servers, wanted).tolerating(tolerated);
-            List<ObjectState> secretStates = secrets.states(desired, servers, formed);
-            Differences others =
-                    comparisons.of(desired, shape, live, manifests -> compare(desired, manifests, live, formed));
+            Shape shape = shapes.of(desired, servers, desiredReplicas).tolerating(toleratedDisruptions);
+            List<ObjectState> secretStates = secrets.states(desired, servers, bootstrapped);
+            Differences otherStates = comparisons.of(
+                    desired, shape, liveObjects, manifests -> compare(desired, manifests, liveObjects, bootstrapped));
             return new Differences(
-                    Stream.concat(secretStates.stream(), others.objects().stream())
+                    Stream.concat(secretStates.stream(), otherStates.objects().stream())
                             .toList(),
-                    others.unreleased().isEmpty()
+                    otherStates.unreleased().isEmpty()
                             ? List.of()
-                            : Stream.concat(secretStates.stream(), others.unreleased().stream())
+                            : Stream.concat(secretStates.stream(), otherStates.unreleased().stream())
                                     .toList(),
-                    others.aspects());
+                    otherStates.aspects());
         });
     }
 
-    private Differences compare(Desired desired, Manifests manifests, EnsembleObjects live, boolean formed) {
-        boolean lagging = live.statefulSet()
-                .filter(set -> ObjectShapes.lags(desired, set, live))
+    private Differences compare(
+            Desired desired, Manifests manifests, EnsembleObjects liveObjects, boolean bootstrapped) {
+        boolean lagging = liveObjects
+                .statefulSet()
+                .filter(statefulSet -> ObjectShapes.lags(desired, statefulSet, liveObjects))
                 .isPresent();
         ObjectNames names = ObjectNames.of(desired);
-        List<ObjectState> wanted = new ObjectStates(names, live, formed, lagging, conflict).of(manifests);
-        return shapes.holding(names, manifests, live)
-                .map(held -> new ObjectStates(names, live, formed, false, true, conflict).of(held))
-                .map(released -> new Differences(released, wanted, manifests.aspects()))
-                .orElseGet(() -> new Differences(wanted, List.of(), Map.of()));
+        List<ObjectState> desiredStates =
+                new ObjectStates(names, liveObjects, bootstrapped, lagging, driftConflict).of(manifests);
+        return shapes.holding(names, manifests, liveObjects)
+                .map(releasedManifests -> new ObjectStates(names, liveObjects, bootstrapped, false, true, driftConflict)
+                        .of(releasedManifests))
+                .map(releasedStates -> new Differences(releasedStates, desiredStates, manifests.aspects()))
+                .orElseGet(() -> new Differences(desiredStates, List.of(), Map.of()));
     }
 
     /**
-     * Finds the sanity-tested revision through a pod that still runs it. Such a pod also keeps Kubernetes from deleting
-     * the ControllerRevision.
+     * Finds the sanity-tested revision through a pod that is still running it. Such a pod also keeps Kubernetes from
+     * deleting the ControllerRevision.
      */
-    private static Optional<Revision> fallback(
-            ObjectNames names, EnsembleObjects live, List<Member> members, Revision target, EnsembleStatus status) {
+    private static Optional<Revision> findFallbackRevision(
+            ObjectNames names,
+            EnsembleObjects liveObjects,
+            List<Member> members,
+            Revision target,
+            EnsembleStatus status) {
         return members.stream()
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> instance.revision().equals(status.memory().sanityTestedRevision()))
                 .filter(instance ->
                         !instance.aspects().isEmpty() && !instance.aspects().equals(target.aspects()))
-                .filter(instance -> live.pods().stream()
+                .filter(instance -> liveObjects.pods().stream()
                         .anyMatch(pod -> pod.getMetadata().getName().equals(instance.name())
                                 && ObjectShapes.keepsLogOf(
-                                        names, live.statefulSet().orElseThrow(), pod)))
+                                        names, liveObjects.statefulSet().orElseThrow(), pod)))
                 .findFirst()
                 .map(instance -> new Revision(instance.revision(), instance.aspects()));
     }
 
-    private EnsembleObjects read(ObjectNames names, ReadMode mode) {
+    private EnsembleObjects readObjects(ObjectNames names, ReadMode mode) {
         // An ensemble that is not adopted yet lacks the labels that the informers select.
-        boolean watched =
+        boolean isWatched =
                 names.adopted().isEmpty() || cache.read(names).statefulSet().isPresent();
-        if (mode == ReadMode.CACHED && cache.synced(names.id().namespace()) && watched) {
+        if (mode == ReadMode.CACHED && cache.synced(names.id().namespace()) && isWatched) {
             Optional<EnsembleObjects> view =
-                    WatchDelay.await(() -> cache.read(names), read -> !writes.missingIn(read, names));
+                    WatchDelay.await(() -> cache.read(names), objects -> !writes.missingIn(objects, names));
             if (view.isPresent()) {
                 return view.get();
             }
@@ -298,19 +319,25 @@ public final class KubernetesPlatform implements Platform, DryRun {
                     .with(LogKey.ENSEMBLE, names.id())
                     .debug(LOG);
         }
-        EnsembleObjects read = ApiFailure.calling("read the objects of " + names.id(), () -> fresh.read(names));
-        writes.settle(read, names);
-        return read;
+        EnsembleObjects objects =
+                ApiFailure.calling("read the objects of " + names.id(), () -> freshObjects.read(names));
+        writes.settle(objects, names);
+        return objects;
     }
 
-    private static Optional<Revision> target(List<ObjectState> states, EnsembleObjects live) {
+    private static Optional<Revision> findTargetRevision(List<ObjectState> states, EnsembleObjects liveObjects) {
         boolean upToDate = states.stream()
                 .anyMatch(state -> state.kind().equals("StatefulSet") && UP_TO_DATE.contains(state.state()));
-        return live.statefulSet()
-                .filter(set -> upToDate && ObjectStates.observed(set))
-                .filter(set -> set.getStatus().getUpdateRevision() != null)
-                .map(set -> new Revision(
-                        set.getStatus().getUpdateRevision(),
-                        Aspects.of(set.getSpec().getTemplate().getMetadata().getAnnotations())));
+        return liveObjects
+                .statefulSet()
+                .filter(statefulSet -> upToDate && ObjectStates.observed(statefulSet))
+                .filter(statefulSet -> statefulSet.getStatus().getUpdateRevision() != null)
+                .map(statefulSet -> new Revision(
+                        statefulSet.getStatus().getUpdateRevision(),
+                        Aspects.of(statefulSet
+                                .getSpec()
+                                .getTemplate()
+                                .getMetadata()
+                                .getAnnotations())));
     }
 }

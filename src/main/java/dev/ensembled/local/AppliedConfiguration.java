@@ -22,8 +22,10 @@ record AppliedConfiguration(ServerConfiguration target, @JsonProperty("places") 
     }
 
     /** Returns the certificates that the last applied configuration uses. */
-    static Set<CertificateUse> certificates(Optional<AppliedConfiguration> applied) {
-        return applied.map(last -> CertificateUse.of(last.target().aspects())).orElse(Set.of());
+    static Set<CertificateUse> certificates(Optional<AppliedConfiguration> lastApplied) {
+        return lastApplied
+                .map(configuration -> CertificateUse.of(configuration.target().aspects()))
+                .orElse(Set.of());
     }
 
     AppliedConfiguration withReplicas(int newReplicas) {

@@ -13,30 +13,30 @@ record AppliedConfigurations(Directories directories) {
      * The configuration from which an ensemble's servers start; empty if none was applied or the ensemble was removed.
      */
     Optional<AppliedConfiguration> of(EnsembleId id) throws IOException {
-        return read(id).filter(applied -> !applied.ended());
+        return read(id).filter(configuration -> !configuration.ended());
     }
 
-    void put(EnsembleId id, AppliedConfiguration applied) throws IOException {
-        Optional<AppliedConfiguration> before = read(id);
-        if (before.isEmpty() || !before.get().equals(applied)) {
-            // It contains the digest of the super user's password.
-            file(id).writeSecret(applied);
+    void put(EnsembleId id, AppliedConfiguration configuration) throws IOException {
+        Optional<AppliedConfiguration> previous = read(id);
+        if (previous.isEmpty() || !previous.get().equals(configuration)) {
+            // The file is private, because it contains the digest of the super user's password.
+            file(id).writeSecret(configuration);
         }
     }
 
     /** Like {@code of}, but also returns the configuration of a removed ensemble. */
-    Optional<AppliedConfiguration> includingRemoved(EnsembleId id) throws IOException {
+    Optional<AppliedConfiguration> findIncludingRemoved(EnsembleId id) throws IOException {
         return read(id);
     }
 
     private Optional<AppliedConfiguration> read(EnsembleId id) throws IOException {
-        Optional<AppliedConfiguration> applied = file(id).read(AppliedConfiguration.class);
-        if (applied.isEmpty() || applied.get().replicas() != null) {
-            return applied;
+        Optional<AppliedConfiguration> configuration = file(id).read(AppliedConfiguration.class);
+        if (configuration.isEmpty() || configuration.get().replicas() != null) {
+            return configuration;
         }
         // The file is from an older version, in which every server with data counted as a replica.
-        var withData = directories.withData(id);
-        return Optional.of(applied.get().withReplicas(withData.isEmpty() ? 0 : withData.last()));
+        var serversWithData = directories.withData(id);
+        return Optional.of(configuration.get().withReplicas(serversWithData.isEmpty() ? 0 : serversWithData.last()));
     }
 
     private JsonFile file(EnsembleId id) {

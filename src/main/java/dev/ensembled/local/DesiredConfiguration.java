@@ -24,60 +24,65 @@ import java.util.function.Function;
 /** Computes the desired configuration of an ensemble's servers. */
 record DesiredConfiguration(LocalSecrets secrets, ServerCertificates certificates, UserSecrets users) {
 
-    /** Differs from every digest, so that a configuration without a password is outdated. */
+    /**
+     * A placeholder that differs from every real digest, so that a configuration without a password counts as outdated.
+     */
     private static final String NO_DIGEST = "to be generated";
 
     /** Validates the Secrets that the spec refers to, and writes the files that the servers need from them. */
-    Outcome ensureSecrets(Desired desired, Optional<AppliedConfiguration> applied, Supervisor supervisor) {
+    Outcome ensureSecrets(Desired desired, Optional<AppliedConfiguration> appliedConfiguration, Supervisor supervisor) {
         return users.check(desired)
                 .and(certificates.ensure(
-                        desired, AppliedConfiguration.certificates(applied), () -> supervisor.aspects(desired.id())));
+                        desired,
+                        AppliedConfiguration.certificates(appliedConfiguration),
+                        () -> supervisor.aspects(desired.id())));
     }
 
     /**
      * Returns the configuration for servers that start now. It may be an intermediate one, because turning quorum TLS
      * on or off takes several rolling restarts.
      *
-     * @param superUser the password of the super user; empty if it has not been generated yet
+     * @param superPassword the password of the super user; empty if it has not been generated yet
      */
-    ServerConfiguration now(
+    ServerConfiguration forNextStart(
             Desired desired,
-            Optional<SuperPassword> superUser,
-            Optional<AppliedConfiguration> applied,
+            Optional<SuperPassword> superPassword,
+            Optional<AppliedConfiguration> appliedConfiguration,
             List<Member> members) {
         List<Peer> peers = members.stream()
                 .flatMap(member -> member.instance().stream())
                 .map(instance -> new Peer(QuorumTls.of(instance.aspects()), instance.ready()))
                 .toList();
         QuorumTls mode = QuorumTls.now(
-                applied.map(last -> QuorumTls.of(last.target().aspects())),
+                appliedConfiguration.map(
+                        previous -> QuorumTls.of(previous.target().aspects())),
                 peers,
-                applied.map(AppliedConfiguration::replicas).orElse(0),
+                appliedConfiguration.map(AppliedConfiguration::replicas).orElse(0),
                 QuorumTls.of(desired.spec()));
-        return of(desired, superUser, mode);
+        return build(desired, superPassword, mode);
     }
 
     /** Returns the configuration that the servers have once all rolling restarts are done. */
-    ServerConfiguration last(Desired desired, Optional<SuperPassword> superUser) {
-        return of(desired, superUser, QuorumTls.of(desired.spec()));
+    ServerConfiguration afterRollout(Desired desired, Optional<SuperPassword> superPassword) {
+        return build(desired, superPassword, QuorumTls.of(desired.spec()));
     }
 
-    private ServerConfiguration of(Desired desired, Optional<SuperPassword> superUser, QuorumTls mode) {
+    private ServerConfiguration build(Desired desired, Optional<SuperPassword> superPassword, QuorumTls mode) {
         ObjectNames names = ObjectNames.of(desired);
         ServerTls tls =
                 certificates.withCertificates(desired, ServerTls.of(desired).withQuorum(mode));
-        Function<CertificateUse, String> stores =
+        Function<CertificateUse, String> storeDirectory =
                 use -> secrets.generatedDirectory(desired.id().namespace(), names.stores(use))
                         .toString();
         SaslUsers saslUsers =
-                users.of(desired, superUser.map(SuperPassword::text).orElse(""), Optional.empty());
+                users.of(desired, superPassword.map(SuperPassword::text).orElse(""), Optional.empty());
         Map<String, String> passwords = new TreeMap<>(users.passwords(desired));
         if (saslUsers.used()) {
-            superUser.ifPresent(password -> passwords.put(SaslUsers.ENSEMBLED, password.login()));
+            superPassword.ifPresent(password -> passwords.put(SaslUsers.ENSEMBLED, password.login()));
         }
         String superDigest =
-                superUser.map(password -> "super:" + password.digest()).orElse(NO_DIGEST);
+                superPassword.map(password -> "super:" + password.digest()).orElse(NO_DIGEST);
         return ServerConfiguration.of(
-                desired, superDigest, Security.of(tls, tls.settings(stores), saslUsers, passwords));
+                desired, superDigest, Security.of(tls, tls.settings(storeDirectory), saslUsers, passwords));
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  */
 public final class Endpoints {
     private final JsonFile file;
-    private Content last;
+    private Content lastContent;
 
     /** The content of the file. */
     public record Content(String web, String health, List<Ensemble> ensembles) {
@@ -39,7 +39,7 @@ public final class Endpoints {
      * One member.
      *
      * @param role "leader", "follower" or "observer"; otherwise "not serving", "down" or "unknown"
-     * @param pid the process id; null while no process runs
+     * @param pid the process id; null while no process is running
      * @param services the addresses of its other services by name, such as admin and metrics
      */
     public record Endpoint(int id, String role, String clientAddress, Long pid, SortedMap<String, String> services) {
@@ -58,12 +58,12 @@ public final class Endpoints {
 
     /** Writes the file, unless it already has this content. */
     public synchronized void write(Content content) throws IOException {
-        if (last == null) {
-            last = readExisting();
+        if (lastContent == null) {
+            lastContent = readExisting();
         }
-        if (!content.equals(last)) {
+        if (!content.equals(lastContent)) {
             file.write(content);
-            last = content;
+            lastContent = content;
         }
     }
 

@@ -30,22 +30,26 @@ import java.util.function.IntFunction;
 /** Copies and replaces the data of ensembles whose servers are processes on this machine. */
 final class LocalData implements EnsembleData {
     private final Directories directories;
-    private final AppliedConfigurations applied;
+    private final AppliedConfigurations appliedConfigurations;
     private final PortAllocation ports;
     private final ServerCommand command;
     /** The ensembles for which this process is making a copy, or still holds one. */
-    private final Set<EnsembleId> copying = new HashSet<>();
+    private final Set<EnsembleId> activeCopies = new HashSet<>();
 
-    LocalData(Directories directories, AppliedConfigurations applied, PortAllocation ports, ServerCommand command) {
+    LocalData(
+            Directories directories,
+            AppliedConfigurations appliedConfigurations,
+            PortAllocation ports,
+            ServerCommand command) {
         this.directories = directories;
-        this.applied = applied;
+        this.appliedConfigurations = appliedConfigurations;
         this.ports = ports;
         this.command = command;
     }
 
     @Override
-    public Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException {
-        return copy(desired.id(), committed, Optional.empty());
+    public Copy copy(Desired desired, Membership membership) throws IOException, InterruptedException {
+        return copy(desired.id(), membership, Optional.empty());
     }
 
     @Override
@@ -56,28 +60,28 @@ final class LocalData implements EnsembleData {
                 Optional.of(directories.files(desired.id(), member)));
     }
 
-    private Copy copy(EnsembleId id, Membership committed, Optional<ServerDirectory> source)
+    private Copy copy(EnsembleId id, Membership membership, Optional<ServerDirectory> source)
             throws IOException, InterruptedException {
-        AppliedConfiguration last =
-                applied.of(id).orElseThrow(() -> new IOException("ensemble " + id + " was removed"));
+        AppliedConfiguration configuration =
+                appliedConfigurations.of(id).orElseThrow(() -> new IOException("ensemble " + id + " was removed"));
         CopyProcess process = CopyProcess.of(directories, id);
-        synchronized (copying) {
-            copying.add(id);
+        synchronized (activeCopies) {
+            activeCopies.add(id);
         }
-        Ports reserved = ports.reserve();
+        Ports reservedPorts = ports.reserve();
         try {
-            IntFunction<Endpoint> members = ports.endpoints(id, committed);
-            List<String> membership = MembershipText.lines(
-                    committed.with(CopyScript.LEARNER, false),
-                    server -> server == CopyScript.LEARNER ? reserved.endpoint() : members.apply(server));
-            Path output = process.run(id, last.target(), reserved, membership, source, command);
+            IntFunction<Endpoint> memberEndpoints = ports.endpoints(id, membership);
+            List<String> membershipLines = MembershipText.lines(
+                    membership.with(CopyScript.LEARNER, false),
+                    server -> server == CopyScript.LEARNER ? reservedPorts.endpoint() : memberEndpoints.apply(server));
+            Path output = process.run(id, configuration.target(), reservedPorts, membershipLines, source, command);
             Result result = Result.of(Files.readString(output.resolve(CopyScript.RESULT)));
             return new Copy(result, () -> Files.newInputStream(output.resolve(result.file())), () -> discardCopy(id));
         } catch (IOException | InterruptedException | RuntimeException e) {
             discardCopy(id);
             throw e;
         } finally {
-            ports.release(reserved);
+            ports.release(reservedPorts);
         }
     }
 
@@ -86,11 +90,11 @@ final class LocalData implements EnsembleData {
             throws IOException {
         EnsembleId id = desired.id();
         List<String> lines = MembershipText.lines(membership, ports.endpoints(id, membership));
-        Set<Integer> all = new TreeSet<>(servers);
+        Set<Integer> serverIds = new TreeSet<>(servers);
         directories.withData(id).stream()
                 .filter(server -> !membership.has(server))
-                .forEach(all::add);
-        for (int server : all) {
+                .forEach(serverIds::add);
+        for (int server : serverIds) {
             new ServerDisk(directories.files(id, server), id, server).fill(lines, epoch, snapshot);
         }
     }
@@ -100,8 +104,8 @@ final class LocalData implements EnsembleData {
     public void requireVolumes(Desired desired, Set<Integer> servers) {}
 
     private void discardCopy(EnsembleId id) {
-        synchronized (copying) {
-            copying.remove(id);
+        synchronized (activeCopies) {
+            activeCopies.remove(id);
             try {
                 clean(id);
             } catch (IOException e) {
@@ -112,8 +116,8 @@ final class LocalData implements EnsembleData {
 
     @Override
     public void clean(EnsembleId ensemble) throws IOException {
-        synchronized (copying) {
-            if (!copying.contains(ensemble)) {
+        synchronized (activeCopies) {
+            if (!activeCopies.contains(ensemble)) {
                 CopyProcess.of(directories, ensemble).end();
             }
         }

@@ -56,7 +56,7 @@ final class LocalObserver {
     private final ServerProbe probe;
     private final ServerCertificates certificates;
     private final Clock clock;
-    private final ReadyTransitions readySince = new ReadyTransitions();
+    private final ReadyTransitions readyTransitions = new ReadyTransitions();
 
     LocalObserver(Supervisor supervisor, ServerProbe probe, ServerCertificates certificates, Clock clock) {
         this.supervisor = supervisor;
@@ -68,55 +68,65 @@ final class LocalObserver {
     /**
      * Observes the ensemble once.
      *
-     * @param applied the last applied configuration
+     * @param appliedConfiguration the last applied configuration
      * @param desiredConfiguration computes the configuration for newly started servers from the observed members
-     * @param withData the ids of the servers that may have data
+     * @param serversWithData the ids of the servers that may have data
      */
     Observed observe(
             Desired desired,
-            Optional<AppliedConfiguration> applied,
+            Optional<AppliedConfiguration> appliedConfiguration,
             Function<List<Member>, ServerConfiguration> desiredConfiguration,
-            SortedSet<Integer> withData,
+            SortedSet<Integer> serversWithData,
             EnsembleStatus status) {
         SortedMap<Integer, ServerSlot> slots = supervisor.slots(desired.id());
-        // Read before the servers are queried, so that a new process's answer is not attributed to its predecessor.
+        // Read before the servers are queried, so that a new process's response is not attributed to its predecessor.
         Map<Integer, SlotState> states = new HashMap<>();
         slots.forEach((id, slot) -> states.put(id, slot.state()));
-        Map<Integer, Server> servers = servers(slots, states);
-        status.members().forEach(reported -> Optional.ofNullable(states.get(reported.id()))
+        Map<Integer, Server> servers = probeServers(slots, states);
+        status.members().forEach(memberStatus -> Optional.ofNullable(states.get(memberStatus.id()))
                 .flatMap(SlotState::record)
-                .ifPresent(process -> readySince.recall(slotName(desired.id(), reported.id()), process, reported)));
+                .ifPresent(process -> readyTransitions.restoreFromStatus(
+                        slotName(desired.id(), memberStatus.id()), process, memberStatus)));
         Set<Integer> ids = new TreeSet<>(slots.keySet());
         desired.members().forEach(slot -> ids.add(slot.id()));
         List<Member> members = ids.stream()
-                .map(id -> member(desired.id(), id, slots.get(id), states.get(id), servers.get(id)))
+                .map(id -> observeMember(desired.id(), id, slots.get(id), states.get(id), servers.get(id)))
                 .toList();
-        List<Volume> volumes = withData.stream().map(id -> volume(desired, id)).toList();
-        int replicas = ReplicaCount.wanted(desired, members, status, !withData.isEmpty(), volumes);
-        ServerConfiguration next = desiredConfiguration.apply(members);
-        Set<CertificateUse> inUse = AppliedConfiguration.certificates(applied);
-        ServerConfiguration released = applied.map(AppliedConfiguration::target).orElse(next);
-        List<ObjectState> stores = certificates.states(desired, inUse, () -> supervisor.aspects(desired.id()));
-        ObjectState configuration = configuration(desired.id(), applied, released, replicas);
-        Optional<Unreleased> unreleased = next.differences(released).isEmpty()
-                ? Optional.empty()
-                : Optional.of(Unreleased.of(
-                        next.aspects(), members, append(stores, configuration(desired.id(), applied, next, replicas))));
+        List<Volume> volumes =
+                serversWithData.stream().map(id -> volume(desired, id)).toList();
+        int replicas = ReplicaCount.wanted(desired, members, status, !serversWithData.isEmpty(), volumes);
+        ServerConfiguration nextConfiguration = desiredConfiguration.apply(members);
+        Set<CertificateUse> activeUses = AppliedConfiguration.certificates(appliedConfiguration);
+        ServerConfiguration currentConfiguration =
+                appliedConfiguration.map(AppliedConfiguration::target).orElse(nextConfiguration);
+        List<ObjectState> stores = certificates.states(desired, activeUses, () -> supervisor.aspects(desired.id()));
+        ObjectState configuration =
+                configurationState(desired.id(), appliedConfiguration, currentConfiguration, replicas);
+        Optional<Unreleased> pendingChange =
+                nextConfiguration.differences(currentConfiguration).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(Unreleased.of(
+                                nextConfiguration.aspects(),
+                                members,
+                                append(
+                                        stores,
+                                        configurationState(
+                                                desired.id(), appliedConfiguration, nextConfiguration, replicas))));
         // Local mode reports no fallback revision. A crashed process restarts from the last applied configuration, so a
         // withdrawal would also revert the failing server, and the revision would be retried forever.
         return new Observed(
                         append(stores, configuration),
                         new Revisions(
-                                Optional.of(revision(released))
+                                Optional.of(revision(currentConfiguration))
                                         .filter(target -> configuration.state() == State.CURRENT),
-                                unreleased,
+                                pendingChange,
                                 Optional.empty()),
                         members,
-                        List.of(budget(desired, slots.keySet(), members)),
+                        List.of(emulateBudget(desired, slots.keySet(), members)),
                         new Replicas(slots.size(), ""),
-                        !withData.isEmpty(),
+                        !serversWithData.isEmpty(),
                         volumes,
-                        certificates.inUse(desired, inUse),
+                        certificates.inUse(desired, activeUses),
                         "",
                         status)
                 .withConnection(connection(slots));
@@ -124,16 +134,16 @@ final class LocalObserver {
 
     /** Lists the servers' own addresses, because local mode has no Service. */
     private static Optional<Connection> connection(SortedMap<Integer, ServerSlot> slots) {
-        Optional<String> secure = joined(slots.values().stream()
+        Optional<String> tlsConnectString = joinAddresses(slots.values().stream()
                 .flatMap(slot ->
                         slot.settings().map(settings -> LocalServices.addresses(settings, slot.ports())).stream())
                 .flatMap(services -> Stream.ofNullable(services.get(ServerTls.PORT_NAME))));
-        return joined(slots.values().stream().map(slot -> address(slot).toString()))
-                .map(servers -> new Connection(null, servers, null, secure.orElse(null)));
+        return joinAddresses(slots.values().stream().map(slot -> address(slot).toString()))
+                .map(servers -> new Connection(null, servers, null, tlsConnectString.orElse(null)));
     }
 
-    private static Optional<String> joined(Stream<String> addresses) {
-        return addresses.reduce((first, next) -> first + "," + next);
+    private static Optional<String> joinAddresses(Stream<String> addresses) {
+        return addresses.reduce((first, second) -> first + "," + second);
     }
 
     private static List<ObjectState> append(List<ObjectState> stores, ObjectState configuration) {
@@ -153,21 +163,21 @@ final class LocalObserver {
         return Volume.of(directory, "data", member, bytes, bytes);
     }
 
-    private Map<Integer, Server> servers(Map<Integer, ServerSlot> slots, Map<Integer, SlotState> states) {
-        Map<Integer, HostPort> running = new HashMap<>();
+    private Map<Integer, Server> probeServers(Map<Integer, ServerSlot> slots, Map<Integer, SlotState> states) {
+        Map<Integer, HostPort> runningServers = new HashMap<>();
         slots.forEach((id, slot) -> {
             if (states.get(id).running()) {
-                running.put(id, address(slot));
+                runningServers.put(id, address(slot));
             }
         });
-        return probe.askAll(running);
+        return probe.askAll(runningServers);
     }
 
     private static HostPort address(ServerSlot slot) {
         return new HostPort(Ports.LOOPBACK, slot.ports().client());
     }
 
-    private Member member(EnsembleId ensemble, int id, ServerSlot slot, SlotState state, Server answer) {
+    private Member observeMember(EnsembleId ensemble, int id, ServerSlot slot, SlotState state, Server probeResult) {
         if (slot == null || state.record().isEmpty()) {
             return new Member(
                     id,
@@ -175,23 +185,23 @@ final class LocalObserver {
                     new Server.Down("process not started"),
                     Optional.ofNullable(slot).map(LocalObserver::address));
         }
-        Server server = answer == null ? new Server.Down("process not running: " + state.message()) : answer;
-        Instance instance = instance(ensemble, id, state, server).toBuilder()
+        Server server = probeResult == null ? new Server.Down("process not running: " + state.message()) : probeResult;
+        Instance instance = buildInstance(ensemble, id, state, server).toBuilder()
                 .diskReport(slot.diskReport(state))
                 .heapOf(slot.jvmOptions(state))
                 .diagnosis(slot.diagnosis(state, server))
                 .build();
-        boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();
+        boolean hasUsers = SaslUsers.fingerprint(instance.aspects()).isPresent();
         return new Member(
-                id, Optional.of(instance), server, Optional.of(address(slot).withUsers(users)));
+                id, Optional.of(instance), server, Optional.of(address(slot).withUsers(hasUsers)));
     }
 
-    private Instance instance(EnsembleId ensemble, int id, SlotState state, Server server) {
+    private Instance buildInstance(EnsembleId ensemble, int id, SlotState state, Server server) {
         ProcessRecord process = state.record().orElseThrow();
         String slot = slotName(ensemble, id);
-        Instant since = readySince.of(slot, process, server, clock.instant());
+        Instant since = readyTransitions.lastTransition(slot, process, server, clock.instant());
         // Once this process has served, the exit reason of the previous process no longer applies.
-        boolean hasServed = state.running() && readySince.hasServed(slot, process);
+        boolean hasServed = state.running() && readyTransitions.hasServed(slot, process);
         Instance.Builder instance = Instance.builder(ensemble.name() + "-" + (id - 1), process.uid(), process.created())
                 .revision(process.revision(), process.aspects())
                 .phase(state.phase())
@@ -203,24 +213,27 @@ final class LocalObserver {
                 // A server that responds has loaded its data.
                 .disk(server.isDown() ? state.disk() : Instance.Disk.FINE)
                 .permit(state.permit());
-        boolean unresponsive = server.timedOut()
+        boolean isUnresponsive = server.timedOut()
                 && (hasServed || state.problem() == Problem.NONE)
                 && clock.instant().isAfter(since.plus(UNRESPONSIVE_AFTER));
-        return (unresponsive ? instance.unresponsive("kill -9 " + process.pid()) : instance).build();
+        return (isUnresponsive ? instance.unresponsive("kill -9 " + process.pid()) : instance).build();
     }
 
     private static String slotName(EnsembleId ensemble, int id) {
         return ensemble + "/" + id;
     }
 
-    private static ObjectState configuration(
-            EnsembleId id, Optional<AppliedConfiguration> applied, ServerConfiguration target, int replicas) {
-        if (applied.isEmpty()) {
+    private static ObjectState configurationState(
+            EnsembleId id,
+            Optional<AppliedConfiguration> appliedConfiguration,
+            ServerConfiguration target,
+            int replicas) {
+        if (appliedConfiguration.isEmpty()) {
             return new ObjectState("Configuration", id.name(), State.MISSING, List.of(), "");
         }
         List<String> differences =
-                new ArrayList<>(target.differences(applied.get().target()));
-        if (applied.get().replicas() < replicas) {
+                new ArrayList<>(target.differences(appliedConfiguration.get().target()));
+        if (appliedConfiguration.get().replicas() < replicas) {
             differences.add("replicas");
         }
         return new ObjectState(
@@ -228,11 +241,12 @@ final class LocalObserver {
     }
 
     /** Emulates a PDB with the spec's maxUnavailable. */
-    private static Budget budget(Desired desired, Set<Integer> covered, List<Member> members) {
-        long ready = members.stream()
-                .filter(member -> covered.contains(member.id()) && member.serves())
+    private static Budget emulateBudget(Desired desired, Set<Integer> coveredIds, List<Member> members) {
+        long readyCount = members.stream()
+                .filter(member -> coveredIds.contains(member.id()) && member.serves())
                 .count();
-        int needed = covered.size() - desired.spec().budget().maxUnavailable();
-        return new Budget(desired.id().name() + "-budget", covered, (int) Math.max(0, ready - needed), true);
+        int requiredCount = coveredIds.size() - desired.spec().budget().maxUnavailable();
+        return new Budget(
+                desired.id().name() + "-budget", coveredIds, (int) Math.max(0, readyCount - requiredCount), true);
     }
 }

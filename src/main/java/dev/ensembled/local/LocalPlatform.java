@@ -40,10 +40,10 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Runs ensembles as real ZooKeeper processes on loopback, out of one state directory. Configuration, data and logs are
- * in {@code DIR/servers/NAMESPACE/NAME/ID}, and the ports in {@code DIR/ports.json}. The servers outlive the daemon,
- * and the next daemon adopts them. Image, pod template, storage and placement settings have no effect. In particular,
- * the data of a removed server is kept even if the spec asks for its deletion.
+ * Runs ensembles as real ZooKeeper processes on loopback, with all state in one directory. Configuration, data and logs
+ * are in {@code DIR/servers/NAMESPACE/NAME/ID}, and the ports in {@code DIR/ports.json}. The servers outlive the
+ * daemon, and the next daemon adopts them. Image, pod template, storage and placement settings have no effect. In
+ * particular, the data of a removed server is kept even if the spec asks for its deletion.
  *
  * <p>Opening a directory locks it. No server is started until {@link #resume()} is called.
  */
@@ -52,7 +52,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
 
     private final DirectoryLock lock;
     private final Directories directories;
-    private final AppliedConfigurations applied;
+    private final AppliedConfigurations appliedConfigurations;
     private final PortAllocation ports;
     private final Supervisor supervisor;
     private final EnsembleData data;
@@ -64,16 +64,16 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
      * Opens the platform in a directory.
      *
      * @param dir the state directory
-     * @param processExited called when a server process exits unexpectedly or is restarted
-     * @throws IllegalStateException if another daemon uses the directory, or servers are running from a copy of it
+     * @param onProcessExit called when a server process exits unexpectedly or is restarted
+     * @throws IllegalStateException if another daemon is using the directory, or servers are running from a copy of it
      * @throws IOException if the directory cannot be used
      */
-    public static LocalPlatform open(Path dir, ServerProbe probe, Clock clock, Consumer<EnsembleId> processExited)
+    public static LocalPlatform open(Path dir, ServerProbe probe, Clock clock, Consumer<EnsembleId> onProcessExit)
             throws IOException {
-        Path absolute = dir.toAbsolutePath().normalize();
-        DirectoryLock lock = DirectoryLock.take(absolute);
+        Path absoluteDir = dir.toAbsolutePath().normalize();
+        DirectoryLock lock = DirectoryLock.take(absoluteDir);
         try {
-            return new LocalPlatform(absolute, lock, probe, clock, processExited);
+            return new LocalPlatform(absoluteDir, lock, probe, clock, onProcessExit);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -81,20 +81,20 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     private LocalPlatform(
-            Path dir, DirectoryLock lock, ServerProbe probe, Clock clock, Consumer<EnsembleId> processExited)
+            Path dir, DirectoryLock lock, ServerProbe probe, Clock clock, Consumer<EnsembleId> onProcessExit)
             throws IOException {
         this.lock = lock;
         this.directories = new Directories(dir.resolve("servers"));
-        this.applied = new AppliedConfigurations(directories);
+        this.appliedConfigurations = new AppliedConfigurations(directories);
         this.ports = PortAllocation.open(dir, directories);
         ports.requireNoRunningCopy();
         ServerCommand command = new ServerCommand(ServerClassPath.find());
-        this.supervisor = new Supervisor(directories, clock, command, processExited);
-        this.data = new LocalData(directories, applied, ports, command);
+        this.supervisor = new Supervisor(directories, clock, command, onProcessExit);
+        this.data = new LocalData(directories, appliedConfigurations, ports, command);
         LocalSecrets secrets = new LocalSecrets(dir);
         ServerCertificates certificates = new ServerCertificates(secrets, clock);
         this.configurations = new DesiredConfiguration(secrets, certificates, new UserSecrets(secrets));
-        this.steps = new LocalSteps(directories, applied, ports, supervisor, configurations);
+        this.steps = new LocalSteps(directories, appliedConfigurations, ports, supervisor, configurations);
         this.observer = new LocalObserver(supervisor, probe, certificates, clock);
     }
 
@@ -118,26 +118,26 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     private void resume(EnsembleId id) throws IOException {
-        Optional<AppliedConfiguration> last = applied.includingRemoved(id);
-        if (last.isEmpty()) {
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.findIncludingRemoved(id);
+        if (lastApplied.isEmpty()) {
             return;
         }
-        ServerConfiguration target = last.get().target();
-        int replicas = last.get().replicas();
-        SortedMap<Integer, Ports> assigned =
-                ports.assign(id, LocalSteps.upTo(replicas), true).headMap(replicas + 1);
-        supervisor.adopt(id, Optional.of(target), assigned);
-        if (last.get().ended()) {
+        ServerConfiguration target = lastApplied.get().target();
+        int replicas = lastApplied.get().replicas();
+        SortedMap<Integer, Ports> assignedPorts =
+                ports.assign(id, LocalSteps.serverIds(replicas), true).headMap(replicas + 1);
+        supervisor.adopt(id, Optional.of(target), assignedPorts);
+        if (lastApplied.get().ended()) {
             supervisor.end(id);
         } else {
-            supervisor.keep(id, target, assigned);
+            supervisor.keep(id, target, assignedPorts);
         }
     }
 
     /**
-     * Checks that no other daemon uses a directory, so that a conflict is reported before anything is started.
+     * Checks that no other daemon is using a directory, so that a conflict is reported before anything is started.
      *
-     * @throws IllegalStateException if another daemon uses the directory, or servers are running from a copy of it
+     * @throws IllegalStateException if another daemon is using the directory, or servers are running from a copy of it
      */
     public static void requireFree(Path dir) throws IOException {
         DirectoryLock lock = DirectoryLock.take(dir);
@@ -148,7 +148,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
 
     @Override
     public Optional<String> refusal(EnsembleSpec spec) {
-        return LocalSupport.refusal(spec);
+        return LocalSupport.findUnsupported(spec);
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     public Outcome act(Desired desired, Step.OfPlatform step) {
 
         try {
-            return steps.take(desired, step, () -> observeNow(desired, EnsembleStatus.empty()));
+            return steps.execute(desired, step, () -> observeNow(desired, EnsembleStatus.empty()));
         } catch (IOException e) {
             throw new RetryLaterException(step.describe() + " failed: " + e.getMessage(), e);
         }
@@ -173,8 +173,8 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     @Override
     public Revision targetRevision(Desired desired) {
         try {
-            ServerConfiguration last = configurations.last(desired, superPassword(desired));
-            return new Revision(last.revision(), last.aspects());
+            ServerConfiguration finalConfiguration = configurations.afterRollout(desired, superPassword(desired));
+            return new Revision(finalConfiguration.revision(), finalConfiguration.aspects());
         } catch (IOException e) {
             throw new RetryLaterException("cannot read the state directory: " + e.getMessage(), e);
         }
@@ -187,12 +187,12 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     private Observed observeNow(Desired desired, EnsembleStatus status) throws IOException {
-        Optional<AppliedConfiguration> last = applied.of(desired.id());
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.of(desired.id());
         Optional<SuperPassword> superPassword = superPassword(desired);
         return observer.observe(
                 desired,
-                last,
-                members -> configurations.now(desired, superPassword, last, members),
+                lastApplied,
+                members -> configurations.forNextStart(desired, superPassword, lastApplied, members),
                 directories.withData(desired.id()),
                 status);
     }
@@ -238,10 +238,12 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
 
     /** Stops the servers of one ensemble until a configuration is applied again. The data is kept. */
     public void end(EnsembleId id) throws IOException {
-        Optional<AppliedConfiguration> last = applied.of(id);
-        if (last.isPresent()) {
-            applied.put(
-                    id, new AppliedConfiguration(last.get().target(), last.get().replicas(), true));
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.of(id);
+        if (lastApplied.isPresent()) {
+            appliedConfigurations.put(
+                    id,
+                    new AppliedConfiguration(
+                            lastApplied.get().target(), lastApplied.get().replicas(), true));
         }
         supervisor.end(id);
     }

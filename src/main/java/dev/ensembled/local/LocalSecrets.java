@@ -32,10 +32,10 @@ record LocalSecrets(Path dir) implements SecretStore {
     @Override
     public Optional<Secret> get(String namespace, String name) {
         try {
-            Optional<Secret> generated = Files.isDirectory(generatedDirectory(namespace, name))
-                    ? record(namespace, name).read(Secret.class)
+            Optional<Secret> generatedSecret = Files.isDirectory(generatedDirectory(namespace, name))
+                    ? recordFile(namespace, name).read(Secret.class)
                     : Optional.empty();
-            return generated.isPresent() ? generated : read(userDirectory(namespace, name));
+            return generatedSecret.isPresent() ? generatedSecret : read(userDirectory(namespace, name));
         } catch (IOException e) {
             throw new RetryLaterException("cannot read " + title(namespace, name) + ": " + e, e);
         }
@@ -68,7 +68,7 @@ record LocalSecrets(Path dir) implements SecretStore {
 
     /** Running servers detect each replaced file and reload it immediately. */
     @Override
-    public Outcome write(Secret secret, Optional<Secret> before) {
+    public Outcome write(Secret secret, Optional<Secret> previous) {
         String namespace = secret.getMetadata().getNamespace();
         String name = secret.getMetadata().getName();
         Path directory = generatedDirectory(namespace, name);
@@ -78,7 +78,7 @@ record LocalSecrets(Path dir) implements SecretStore {
                 DurableFile.replaceSecret(
                         directory.resolve(entry.getKey()), Base64.getDecoder().decode(entry.getValue()));
             }
-            record(namespace, name).writeSecret(secret);
+            recordFile(namespace, name).writeSecret(secret);
             return new Outcome.Applied();
         } catch (IOException e) {
             throw new RetryLaterException("cannot write " + directory + ": " + e, e);
@@ -87,7 +87,7 @@ record LocalSecrets(Path dir) implements SecretStore {
 
     @Override
     public String title(String namespace, String name) {
-        Path record = record(namespace, name).path();
+        Path record = recordFile(namespace, name).path();
         return (Files.exists(record) ? record : userDirectory(namespace, name)).toString();
     }
 
@@ -105,7 +105,7 @@ record LocalSecrets(Path dir) implements SecretStore {
         return dir.resolve("stores").resolve(namespace).resolve(name);
     }
 
-    private JsonFile record(String namespace, String name) {
+    private JsonFile recordFile(String namespace, String name) {
         return new JsonFile(
                 generatedDirectory(namespace, name).resolveSibling(name + ".json"), "Delete it; it is written again");
     }

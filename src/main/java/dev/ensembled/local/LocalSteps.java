@@ -40,7 +40,7 @@ final class LocalSteps {
     private static final Logger LOG = Logger.getLogger(LocalSteps.class);
 
     private final Directories directories;
-    private final AppliedConfigurations applied;
+    private final AppliedConfigurations appliedConfigurations;
     private final PortAllocation ports;
     private final Supervisor supervisor;
     private final DesiredConfiguration configurations;
@@ -53,18 +53,18 @@ final class LocalSteps {
 
     LocalSteps(
             Directories directories,
-            AppliedConfigurations applied,
+            AppliedConfigurations appliedConfigurations,
             PortAllocation ports,
             Supervisor supervisor,
             DesiredConfiguration configurations) {
         this.directories = directories;
-        this.applied = applied;
+        this.appliedConfigurations = appliedConfigurations;
         this.ports = ports;
         this.supervisor = supervisor;
         this.configurations = configurations;
     }
 
-    Outcome take(Desired desired, Step.OfPlatform step, Observer observer) throws IOException {
+    Outcome execute(Desired desired, Step.OfPlatform step, Observer observer) throws IOException {
         EnsembleId id = desired.id();
         return step.accept(new Step.PlatformVisitor<Outcome, IOException>() {
             @Override
@@ -74,7 +74,7 @@ final class LocalSteps {
 
             @Override
             public Outcome visit(EnsembleStep.Withdraw step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
 
             @Override
@@ -109,12 +109,12 @@ final class LocalSteps {
 
             @Override
             public Outcome visit(EnsembleStep.Expand step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
 
             @Override
             public Outcome visit(EnsembleStep.RecreateStatefulSet step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
 
             @Override
@@ -124,22 +124,22 @@ final class LocalSteps {
 
             @Override
             public Outcome visit(MemberStep.Snapshot step) throws IOException {
-                return snapshot(desired, step);
+                return takeSnapshot(desired, step);
             }
 
             @Override
             public Outcome visit(MemberStep.ReplaceVolumes step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
 
             @Override
             public Outcome visit(MemberStep.Rebuild step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
 
             @Override
             public Outcome visit(MemberStep.CreatePod step) {
-                return unsupported(step);
+                return rejectUnsupported(step);
             }
         });
     }
@@ -148,47 +148,51 @@ final class LocalSteps {
      * The rollout never chooses these steps in local mode: {@link LocalObserver} reports no StatefulSet, nodes or
      * fallback revision, and its volumes always match the spec.
      */
-    private static Outcome unsupported(Step step) {
+    private static Outcome rejectUnsupported(Step step) {
         return new Outcome.Blocked(Gate.PLATFORM, "the local platform does not support this step: " + step.describe());
     }
 
     private Outcome apply(Desired desired, EnsembleStep.Apply step, Observer observer) throws IOException {
         EnsembleId id = desired.id();
-        Optional<AppliedConfiguration> last = applied.of(id);
-        if (last.isPresent() && !step.releases()) {
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.of(id);
+        if (lastApplied.isPresent() && !step.releases()) {
             boolean hasSecrets = step.objects().stream().anyMatch(object -> !object.isWorkload());
-            Outcome kept = keep(id, last.get().target(), step.replicas());
-            return hasSecrets ? configurations.ensureSecrets(desired, last, supervisor) : kept;
+            Outcome outcome = keepRunning(id, lastApplied.get().target(), step.replicas());
+            return hasSecrets ? configurations.ensureSecrets(desired, lastApplied, supervisor) : outcome;
         }
-        Optional<String> refusal = LocalSupport.refusal(desired.spec());
-        Outcome allowed = refusal.isPresent()
-                ? new Outcome.Blocked(Gate.VERSION, refusal.get())
-                : configurations.ensureSecrets(desired, last, supervisor);
-        if (!allowed.isApplied()) {
-            return allowed;
+        Optional<String> unsupportedReason = LocalSupport.findUnsupported(desired.spec());
+        Outcome precheckOutcome = unsupportedReason.isPresent()
+                ? new Outcome.Blocked(Gate.VERSION, unsupportedReason.get())
+                : configurations.ensureSecrets(desired, lastApplied, supervisor);
+        if (!precheckOutcome.isApplied()) {
+            return precheckOutcome;
         }
         SuperPassword password =
                 superUser(id).ensure(desired.spec().credentials().rotation());
-        return keep(
+        return keepRunning(
                 id,
-                configurations.now(
-                        desired, Optional.of(password), last, observer.observe().members()),
+                configurations.forNextStart(
+                        desired,
+                        Optional.of(password),
+                        lastApplied,
+                        observer.observe().members()),
                 step.replicas());
     }
 
     /**
-     * Sets the configuration for future starts, and starts a server for each replica that has none. Stops no server.
+     * Sets the configuration for future starts, and starts a server for each replica that has none. Never stops a
+     * server.
      */
-    private Outcome keep(EnsembleId id, ServerConfiguration target, int servers) throws IOException {
-        Optional<AppliedConfiguration> last = applied.of(id);
-        int before = last.map(AppliedConfiguration::replicas).orElse(0);
-        int replicas = Math.max(before, servers);
+    private Outcome keepRunning(EnsembleId id, ServerConfiguration target, int servers) throws IOException {
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.of(id);
+        int previousReplicas = lastApplied.map(AppliedConfiguration::replicas).orElse(0);
+        int replicas = Math.max(previousReplicas, servers);
         // Until a server has started, no peer or client knows the ports, so they can still change.
-        boolean portsFixed = before > 0 || !directories.withData(id).isEmpty();
-        SortedMap<Integer, Ports> assigned = ports.assign(id, upTo(replicas), portsFixed);
+        boolean portsFixed = previousReplicas > 0 || !directories.withData(id).isEmpty();
+        SortedMap<Integer, Ports> assignedPorts = ports.assign(id, serverIds(replicas), portsFixed);
 
-        applied.put(id, new AppliedConfiguration(target, replicas, false));
-        supervisor.keep(id, target, assigned.headMap(replicas + 1));
+        appliedConfigurations.put(id, new AppliedConfiguration(target, replicas, false));
+        supervisor.keep(id, target, assignedPorts.headMap(replicas + 1));
         LogEntry.of("configuration applied")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.REVISION, target.revision())
@@ -197,11 +201,11 @@ final class LocalSteps {
         return new Outcome.Applied();
     }
 
-    static List<Integer> upTo(int replicas) {
+    static List<Integer> serverIds(int replicas) {
         return IntStream.rangeClosed(1, replicas).boxed().toList();
     }
 
-    private Outcome snapshot(Desired desired, MemberStep.Snapshot step) throws IOException {
+    private Outcome takeSnapshot(Desired desired, MemberStep.Snapshot step) throws IOException {
         HostPort adminServer = new HostPort(
                 step.server().host(),
                 ports.of(desired.id()).get(step.member()).admin(),
@@ -224,12 +228,13 @@ final class LocalSteps {
     }
 
     private Outcome permit(EnsembleId id, MemberStep.PermitStart step) throws IOException {
-        Membership initial =
+        Membership initialMembership =
                 step.permit() == StartPermit.JOIN ? step.membership().with(step.member(), false) : step.membership();
-        List<String> lines = MembershipText.lines(initial, ports.endpoints(id, initial));
-        boolean permitted = supervisor.permit(id, step.member(), step.instance().uid(), step.permit(), lines);
-        if (!permitted) {
-            return stale(step.instance());
+        List<String> lines = MembershipText.lines(initialMembership, ports.endpoints(id, initialMembership));
+        boolean isPermitted =
+                supervisor.permit(id, step.member(), step.instance().uid(), step.permit(), lines);
+        if (!isPermitted) {
+            return staleOutcome(step.instance());
         }
         LogEntry.of("server permitted to start")
                 .with(LogKey.ENSEMBLE, id)
@@ -240,16 +245,20 @@ final class LocalSteps {
     }
 
     /**
-     * Stops the servers before it records the new count. If the daemon is killed in between, the next one scales down
-     * again.
+     * Stops the servers before it records the new count. If the daemon is killed in between, the next daemon scales
+     * down again.
      */
     private Outcome scaleDown(EnsembleId id, int replicas) throws IOException {
-        Optional<AppliedConfiguration> last = applied.of(id);
-        if (last.isEmpty()) {
+        Optional<AppliedConfiguration> lastApplied = appliedConfigurations.of(id);
+        if (lastApplied.isEmpty()) {
             return new Outcome.Stale("ensemble " + id + " was removed");
         }
         supervisor.scaleDown(id, replicas);
-        applied.put(id, last.get().withReplicas(Math.min(replicas, last.get().replicas())));
+        appliedConfigurations.put(
+                id,
+                lastApplied
+                        .get()
+                        .withReplicas(Math.min(replicas, lastApplied.get().replicas())));
         LogEntry.of("scaled down, data of removed members kept")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.REPLICAS, replicas)
@@ -259,23 +268,24 @@ final class LocalSteps {
 
     /** Like the Eviction API, restarts a serving member only if the disruption budget allows it. */
     private Outcome restart(EnsembleId id, int member, Instance instance, Observer observer) throws IOException {
-        Observed now = observer.observe();
-        boolean serves = now.members().stream().anyMatch(other -> other.id() == member && other.serves());
-        Optional<Budget> exhausted = now.budgets().stream()
-                .filter(budget -> serves && budget.disruptionsAllowed() < 1)
+        Observed observation = observer.observe();
+        boolean isServing =
+                observation.members().stream().anyMatch(candidate -> candidate.id() == member && candidate.serves());
+        Optional<Budget> exhaustedBudget = observation.budgets().stream()
+                .filter(budget -> isServing && budget.disruptionsAllowed() < 1)
                 .findFirst();
-        if (exhausted.isPresent()) {
+        if (exhaustedBudget.isPresent()) {
             return new Outcome.Blocked(
-                    Gate.BUDGET, "disruption budget " + exhausted.get().name() + " allows no disruption");
+                    Gate.BUDGET, "disruption budget " + exhaustedBudget.get().name() + " allows no disruption");
         }
         return startNewProcess(id, member, instance);
     }
 
     private Outcome startNewProcess(EnsembleId id, int member, Instance instance) throws IOException {
-        return supervisor.restart(id, member, instance.uid()) ? new Outcome.Applied() : stale(instance);
+        return supervisor.restart(id, member, instance.uid()) ? new Outcome.Applied() : staleOutcome(instance);
     }
 
-    private static Outcome stale(Instance instance) {
+    private static Outcome staleOutcome(Instance instance) {
         return new Outcome.Stale(instance.name() + " is no longer the process " + instance.uid());
     }
 

@@ -45,15 +45,19 @@ record LocalSuperUser(JsonFile file) {
 
     /** The password to configure on the servers; empty until it has been generated for this rotation. */
     Optional<SuperPassword> password(int rotation) throws IOException {
-        return read().filter(found -> found.rotation() >= rotation).map(SuperCredentials::password);
+        return read().filter(storedCredentials -> storedCredentials.rotation() >= rotation)
+                .map(SuperCredentials::password);
     }
 
-    /** Returns the password, after generating it unless one exists for this rotation or a later one. */
+    /**
+     * Returns the password. A new one is generated first, unless a password exists for this rotation or a later one.
+     */
     SuperPassword ensure(int rotation) throws IOException {
-        Optional<SuperCredentials> found = read();
-        SuperCredentials credentials =
-                found.map(existing -> existing.rotatedTo(rotation)).orElseGet(() -> SuperCredentials.create(rotation));
-        if (!found.equals(Optional.of(credentials))) {
+        Optional<SuperCredentials> storedCredentials = read();
+        SuperCredentials credentials = storedCredentials
+                .map(existing -> existing.rotatedTo(rotation))
+                .orElseGet(() -> SuperCredentials.create(rotation));
+        if (!storedCredentials.equals(Optional.of(credentials))) {
             file.writeSecret(Content.of(credentials));
         }
         return credentials.password();

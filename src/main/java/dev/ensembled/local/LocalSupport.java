@@ -33,8 +33,8 @@ final class LocalSupport {
 
     private LocalSupport() {}
 
-    /** The reason why the servers of a spec cannot run on this machine; empty if they can. */
-    static Optional<String> refusal(EnsembleSpec spec) {
+    /** Returns why a spec's servers cannot run on this machine; empty if they can. */
+    static Optional<String> findUnsupported(EnsembleSpec spec) {
         return Stream.of(
                         checkVersion(spec),
                         checkPlaintextPort(spec),
@@ -93,20 +93,21 @@ final class LocalSupport {
 
     private static Optional<String> checkFiles(EnsembleSpec spec) {
         return options(spec)
-                .filter(option -> missing(option).isPresent())
+                .filter(option -> findMissingPath(option).isPresent())
                 .findFirst()
-                .map(option -> "jvm.options " + option + ": " + missing(option).get()
-                        + " does not exist or is not accessible on this machine" + REMEDY);
+                .map(option ->
+                        "jvm.options " + option + ": " + findMissingPath(option).get()
+                                + " does not exist or is not accessible on this machine" + REMEDY);
     }
 
-    private static Optional<Path> missing(String option) {
-        Matcher read = INPUT_FILE_OPTION.matcher(option);
-        if (read.matches()) {
-            return Optional.of(Path.of(read.group(1))).filter(file -> !Files.isReadable(file));
+    private static Optional<Path> findMissingPath(String option) {
+        Matcher inputFile = INPUT_FILE_OPTION.matcher(option);
+        if (inputFile.matches()) {
+            return Optional.of(Path.of(inputFile.group(1))).filter(file -> !Files.isReadable(file));
         }
-        Matcher written = OUTPUT_FILE_OPTION.matcher(option);
-        return written.matches()
-                ? Optional.ofNullable(Path.of(written.group(1)).getParent()).filter(dir -> !Files.isWritable(dir))
+        Matcher outputFile = OUTPUT_FILE_OPTION.matcher(option);
+        return outputFile.matches()
+                ? Optional.ofNullable(Path.of(outputFile.group(1)).getParent()).filter(dir -> !Files.isWritable(dir))
                 : Optional.empty();
     }
 

@@ -33,16 +33,16 @@ import org.jboss.logging.Logger;
  */
 final class PortAllocation {
     private static final Logger LOG = Logger.getLogger(PortAllocation.class);
-    private static final int LOWEST = 20_000;
+    private static final int LOWEST_PORT = 20_000;
     private static final int PORT_RANGES = 2_100;
 
     private final JsonFile file;
-    private final int start;
-    private final SortedMap<String, SortedMap<Integer, Ports>> byEnsemble;
+    private final int firstRange;
+    private final SortedMap<String, SortedMap<Integer, Ports>> portsByEnsemble;
     /** Ensembles that have data, but whose port assignments could not be recovered. */
-    private final Set<EnsembleId> lost = new HashSet<>();
+    private final Set<EnsembleId> unrecoverableEnsembles = new HashSet<>();
     /** Ports reserved for temporary servers that are not members. */
-    private final Set<Ports> reserved = new HashSet<>();
+    private final Set<Ports> reservedPorts = new HashSet<>();
 
     /** The content of the file. */
     record Content(SortedMap<String, SortedMap<Integer, Ports>> ensembles) {
@@ -51,10 +51,10 @@ final class PortAllocation {
         }
     }
 
-    private PortAllocation(Path dir, SortedMap<String, SortedMap<Integer, Ports>> byEnsemble) {
+    private PortAllocation(Path dir, SortedMap<String, SortedMap<Integer, Ports>> portsByEnsemble) {
         this.file = file(dir);
-        this.start = Math.floorMod(dir.toAbsolutePath().normalize().hashCode(), PORT_RANGES / 10) * 10;
-        this.byEnsemble = byEnsemble;
+        this.firstRange = Math.floorMod(dir.toAbsolutePath().normalize().hashCode(), PORT_RANGES / 10) * 10;
+        this.portsByEnsemble = portsByEnsemble;
     }
 
     /**
@@ -89,25 +89,25 @@ final class PortAllocation {
      */
     synchronized void requireNoRunningCopy() {
         Path dir = file.path().getParent();
-        Optional<Path> other = ProcessRecord.directoriesInUse()
+        Optional<Path> otherDir = ProcessRecord.directoriesInUse()
                 .map(ServerDirectory::stateDirectory)
                 .distinct()
                 .filter(candidate -> isCopy(candidate, dir))
                 .findFirst();
-        if (other.isPresent()) {
+        if (otherDir.isPresent()) {
             throw new IllegalStateException(
-                    "the servers of " + other.get() + " are running, and have the same ports as those of "
+                    "the servers of " + otherDir.get() + " are running, and have the same ports as those of "
                             + dir
                             + ", as a copy of a directory does: only one of the two can run at a time. Stop the daemon of "
-                            + other.get()
+                            + otherDir.get()
                             + " with Ctrl-C (if it was killed, start it first), or choose a new directory with --dir");
         }
     }
 
-    private boolean isCopy(Path other, Path dir) {
+    private boolean isCopy(Path otherDir, Path dir) {
         try {
-            return !Files.isSameFile(other, dir)
-                    && file(other).read(Content.class).stream()
+            return !Files.isSameFile(otherDir, dir)
+                    && file(otherDir).read(Content.class).stream()
                             .flatMap(content -> content.ensembles().entrySet().stream())
                             .anyMatch(otherPorts -> hasPorts(otherPorts.getKey(), otherPorts.getValue()));
         } catch (IOException e) {
@@ -117,7 +117,7 @@ final class PortAllocation {
     }
 
     private boolean hasPorts(String ensemble, SortedMap<Integer, Ports> otherPorts) {
-        return byEnsemble.getOrDefault(ensemble, new TreeMap<>()).entrySet().stream()
+        return portsByEnsemble.getOrDefault(ensemble, new TreeMap<>()).entrySet().stream()
                 .anyMatch(entry -> entry.getValue().equals(otherPorts.get(entry.getKey())));
     }
 
@@ -128,15 +128,15 @@ final class PortAllocation {
 
     private void recover(Directories directories) throws IOException {
         for (EnsembleId ensemble : directories.ensembles()) {
-            SortedMap<Integer, Ports> ports = inMemberships(directories, ensemble);
+            SortedMap<Integer, Ports> ports = readPortsFromMemberships(directories, ensemble);
             if (!ports.isEmpty()) {
-                byEnsemble.put(ensemble.toString(), ports);
+                portsByEnsemble.put(ensemble.toString(), ports);
             } else if (hasOwnData(directories, ensemble)) {
-                lost.add(ensemble);
+                unrecoverableEnsembles.add(ensemble);
             }
         }
-        if (!byEnsemble.isEmpty()) {
-            file.write(new Content(byEnsemble));
+        if (!portsByEnsemble.isEmpty()) {
+            file.write(new Content(portsByEnsemble));
         }
     }
 
@@ -153,14 +153,14 @@ final class PortAllocation {
     }
 
     /** Collects an ensemble's ports from the memberships that its servers have stored. */
-    private static SortedMap<Integer, Ports> inMemberships(Directories directories, EnsembleId ensemble)
+    private static SortedMap<Integer, Ports> readPortsFromMemberships(Directories directories, EnsembleId ensemble)
             throws IOException {
         SortedMap<Integer, Ports> ports = new TreeMap<>();
         for (int id : directories.withData(ensemble)) {
             Path membership = new ServerDisk(directories.files(ensemble, id), ensemble, id).membership();
             if (Files.exists(membership)) {
                 Ports.inMembership(Files.readString(membership, StandardCharsets.ISO_8859_1))
-                        .forEach((server, assigned) -> ports.putIfAbsent(server, assigned));
+                        .forEach((server, assignedPorts) -> ports.putIfAbsent(server, assignedPorts));
             }
         }
         return ports;
@@ -168,7 +168,7 @@ final class PortAllocation {
 
     /** The ports of an ensemble's servers, by server id. */
     synchronized SortedMap<Integer, Ports> of(EnsembleId ensemble) {
-        return new TreeMap<>(byEnsemble.getOrDefault(ensemble.toString(), new TreeMap<>()));
+        return new TreeMap<>(portsByEnsemble.getOrDefault(ensemble.toString(), new TreeMap<>()));
     }
 
     /**
@@ -179,61 +179,63 @@ final class PortAllocation {
      */
     synchronized SortedMap<Integer, Ports> assign(EnsembleId ensemble, Collection<Integer> servers, boolean portsFixed)
             throws IOException {
-        if (lost.contains(ensemble)) {
+        if (unrecoverableEnsembles.contains(ensemble)) {
             throw new IOException(
                     "the ports of " + ensemble + " are lost: " + file.path()
                             + " could not be read, and no server of the ensemble has stored a membership. Restore the file from a backup");
         }
         SortedMap<Integer, Ports> ports = of(ensemble);
         if (!portsFixed) {
-            ports.values().removeIf(assigned -> assigned.portInUse().isPresent());
+            ports.values().removeIf(assignedPorts -> assignedPorts.portInUse().isPresent());
         }
         for (Integer server : servers) {
-            Ports assigned = ports.get(server);
-            if (assigned == null) {
+            Ports assignedPorts = ports.get(server);
+            if (assignedPorts == null) {
                 ports.put(server, findFree(ports.values()));
-            } else if (!assigned.isComplete()) {
-                ports.put(server, assigned.completedFrom(findFree(ports.values())));
+            } else if (!assignedPorts.isComplete()) {
+                ports.put(server, assignedPorts.completedFrom(findFree(ports.values())));
             }
         }
         if (!ports.equals(of(ensemble))) {
-            byEnsemble.put(ensemble.toString(), ports);
-            file.write(new Content(byEnsemble));
+            portsByEnsemble.put(ensemble.toString(), ports);
+            file.write(new Content(portsByEnsemble));
         }
         return ports;
     }
 
     /** The endpoints of the members of an ensemble. */
     IntFunction<Endpoint> endpoints(EnsembleId ensemble, Membership members) throws IOException {
-        SortedMap<Integer, Ports> assigned = assign(ensemble, members.ids(), true);
-        return member -> assigned.get(member).endpoint();
+        SortedMap<Integer, Ports> assignedPorts = assign(ensemble, members.ids(), true);
+        return member -> assignedPorts.get(member).endpoint();
     }
 
     /** Reserves free ports for a temporary server, until they are released. */
     synchronized Ports reserve() {
         Ports ports = findFree(List.of());
-        reserved.add(ports);
+        reservedPorts.add(ports);
         return ports;
     }
 
     synchronized void release(Ports ports) {
-        reserved.remove(ports);
+        reservedPorts.remove(ports);
     }
 
     /** Finds ports that are neither in use nor assigned to a server. */
-    Ports findFree(Collection<Ports> alsoAssigned) {
-        Set<Integer> assigned = new HashSet<>();
-        alsoAssigned.forEach(ports -> assigned.addAll(ports.all()));
-        reserved.forEach(ports -> assigned.addAll(ports.all()));
-        byEnsemble.values().forEach(servers -> servers.values().forEach(ports -> assigned.addAll(ports.all())));
+    Ports findFree(Collection<Ports> pendingAssignments) {
+        Set<Integer> assignedPorts = new HashSet<>();
+        pendingAssignments.forEach(ports -> assignedPorts.addAll(ports.all()));
+        reservedPorts.forEach(ports -> assignedPorts.addAll(ports.all()));
+        portsByEnsemble.values().forEach(servers -> servers.values()
+                .forEach(ports -> assignedPorts.addAll(ports.all())));
         for (int range = 0; range < PORT_RANGES; range++) {
-            Ports candidate = Ports.from(LOWEST + (start + range) % PORT_RANGES * Ports.PER_SERVER);
-            if (candidate.all().stream().noneMatch(assigned::contains)
+            Ports candidate = Ports.from(LOWEST_PORT + (firstRange + range) % PORT_RANGES * Ports.PER_SERVER);
+            if (candidate.all().stream().noneMatch(assignedPorts::contains)
                     && candidate.portInUse().isEmpty()) {
                 return candidate;
             }
         }
-        throw new IllegalStateException("no " + Ports.PER_SERVER + " consecutive free ports between " + LOWEST + " and "
-                + (LOWEST + PORT_RANGES * Ports.PER_SERVER) + ": stop processes that listen on these ports");
+        throw new IllegalStateException("no " + Ports.PER_SERVER + " consecutive free ports between " + LOWEST_PORT
+                + " and " + (LOWEST_PORT + PORT_RANGES * Ports.PER_SERVER)
+                + ": stop processes that listen on these ports");
     }
 }

@@ -16,50 +16,52 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ReadyTransitions {
     private final Map<String, Instant> notReadySince = new ConcurrentHashMap<>();
-    private final Set<String> served = ConcurrentHashMap.newKeySet();
-    private final Set<String> hung = ConcurrentHashMap.newKeySet();
+    private final Set<String> servedInstances = ConcurrentHashMap.newKeySet();
+    private final Set<String> hungInstances = ConcurrentHashMap.newKeySet();
 
     /**
      * The time at which a server entered its current state.
      *
      * @param slot the name of the server's slot
      */
-    Instant of(String slot, ProcessRecord process, Server server, Instant now) {
+    Instant lastTransition(String slot, ProcessRecord process, Server server, Instant now) {
         String instance = slot + "/" + process.uid();
         String revision = slot + "/" + process.revision();
-        served.removeIf(other -> isStale(other, slot, instance));
-        notReadySince.keySet().removeIf(other -> isStale(other, slot, revision));
-        if (hung.removeIf(other -> isStale(other, slot, instance))) {
+        servedInstances.removeIf(entry -> isStale(entry, slot, instance));
+        notReadySince.keySet().removeIf(entry -> isStale(entry, slot, revision));
+        if (hungInstances.removeIf(entry -> isStale(entry, slot, instance))) {
             notReadySince.remove(revision);
         }
-        if (server.timedOut() && served.contains(instance)) {
-            hung.add(instance);
+        if (server.timedOut() && servedInstances.contains(instance)) {
+            hungInstances.add(instance);
         }
         if (server.isServing()) {
-            hung.remove(instance);
-            served.add(instance);
+            hungInstances.remove(instance);
+            servedInstances.add(instance);
             notReadySince.remove(revision);
             return server.serving().orElseThrow().since();
         }
-        return notReadySince.computeIfAbsent(revision, first -> served.contains(instance) ? now : process.created());
+        return notReadySince.computeIfAbsent(
+                revision, unusedKey -> servedInstances.contains(instance) ? now : process.created());
     }
 
     /** Recovers from the status whether a process has served, since only an earlier daemon may have observed that. */
-    void recall(String slot, ProcessRecord process, MemberStatus reported) {
-        boolean hasServed = Boolean.TRUE.equals(reported.ready()) || MemberStatus.HUNG.equals(reported.role());
+    void restoreFromStatus(String slot, ProcessRecord process, MemberStatus memberStatus) {
+        boolean hasServed = Boolean.TRUE.equals(memberStatus.ready()) || MemberStatus.HUNG.equals(memberStatus.role());
         if (hasServed
-                && reported.since() != null
-                && !Instant.parse(reported.since()).isBefore(process.created().truncatedTo(ChronoUnit.SECONDS))) {
-            served.add(slot + "/" + process.uid());
+                && memberStatus.since() != null
+                && !Instant.parse(memberStatus.since())
+                        .isBefore(process.created().truncatedTo(ChronoUnit.SECONDS))) {
+            servedInstances.add(slot + "/" + process.uid());
         }
     }
 
     /** Whether this process has been observed serving. */
     boolean hasServed(String slot, ProcessRecord process) {
-        return served.contains(slot + "/" + process.uid());
+        return servedInstances.contains(slot + "/" + process.uid());
     }
 
-    private static boolean isStale(String key, String slot, String current) {
-        return key.startsWith(slot + "/") && !key.equals(current);
+    private static boolean isStale(String key, String slot, String currentKey) {
+        return key.startsWith(slot + "/") && !key.equals(currentKey);
     }
 }

@@ -23,24 +23,24 @@ public record AnnouncingStore(EnsembleStore store, PlannedEvents events) impleme
     }
 
     @Override
-    public SourceChanges decidedOn(List<StoredEnsemble> read) {
-        SourceChanges changes = store.decidedOn(read);
+    public SourceChanges decidedOn(List<StoredEnsemble> ensembles) {
+        SourceChanges changes = store.decidedOn(ensembles);
         return new SourceChanges() {
             /** Reports the change before storing it, because a cycle may observe the new spec immediately. */
             @Override
             public void accept(ZooKeeperEnsemble resource, SourceStatus source) {
                 EnsembleId id = resource.id();
-                List<SpecChange> fields = store.get(id)
-                        .filter(before -> !before.edited())
-                        .map(before -> SpecChange.between(before.spec(), resource.getSpec()))
+                List<SpecChange> specChanges = store.get(id)
+                        .filter(storedEnsemble -> !storedEnsemble.edited())
+                        .map(storedEnsemble -> SpecChange.between(storedEnsemble.spec(), resource.getSpec()))
                         .orElse(List.of());
-                if (!fields.isEmpty() && source.commit() != null) {
-                    events.accepting(id, source.commit(), fields);
+                if (!specChanges.isEmpty() && source.commit() != null) {
+                    events.recordPendingChange(id, source.commit(), specChanges);
                 }
                 try {
                     changes.accept(resource, source);
                 } catch (RuntimeException e) {
-                    events.notAccepted(id);
+                    events.discardPendingChange(id);
                     throw e;
                 }
             }

@@ -31,7 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Observes one ensemble, and forecasts the rollout of a new spec. Thread-safe. */
+/** Observes one ensemble, and forecasts the rollout of a new spec. This class is thread-safe. */
 public final class EnsembleForecast {
     private final EnsembleStore store;
     private final Platform platform;
@@ -46,73 +46,76 @@ public final class EnsembleForecast {
     }
 
     /**
-     * Returns the plan for an ensemble whose spec would change. If the ensemble cannot be observed, the plan says so.
+     * Returns the plan for an ensemble whose spec would change. If the ensemble cannot be observed, the plan reports
+     * the error.
      *
-     * @param stored the currently accepted ensemble; empty if it would be created
+     * @param storedEnsemble the currently accepted ensemble; empty if it would be created
      */
-    EnsemblePlan of(SpecPlan plan, Optional<StoredEnsemble> stored) {
+    EnsemblePlan buildPlan(SpecPlan plan, Optional<StoredEnsemble> storedEnsemble) {
         EnsembleSpec desiredSpec = plan.wanted().orElseThrow();
         try {
             Optional<String> refusal = store.refusal(plan.id(), desiredSpec).or(() -> platform.refusal(desiredSpec));
             return refusal.isPresent()
                     ? plan.refused(refusal.get())
-                    : forecast(plan, accepted(plan, desiredSpec, stored));
+                    : forecast(plan, asAccepted(plan, desiredSpec, storedEnsemble));
         } catch (RetryLaterException e) {
             return plan.notObserved(e.getMessage());
         }
     }
 
     /** Returns the ensemble as it would be stored: with the new spec, the next generation and the current requests. */
-    private static StoredEnsemble accepted(SpecPlan plan, EnsembleSpec desiredSpec, Optional<StoredEnsemble> stored) {
-        return stored.map(before -> new StoredEnsemble(
-                        before.id(),
+    private static StoredEnsemble asAccepted(
+            SpecPlan plan, EnsembleSpec desiredSpec, Optional<StoredEnsemble> storedEnsemble) {
+        return storedEnsemble
+                .map(currentEnsemble -> new StoredEnsemble(
+                        currentEnsemble.id(),
                         desiredSpec,
-                        before.generation() + 1,
-                        before.source(),
+                        currentEnsemble.generation() + 1,
+                        currentEnsemble.source(),
                         false,
-                        before.requests(),
-                        before.status()))
+                        currentEnsemble.requests(),
+                        currentEnsemble.status()))
                 .orElseGet(() -> StoredEnsemble.first(plan.id(), desiredSpec, Optional.empty()));
     }
 
-    private EnsemblePlan forecast(SpecPlan plan, StoredEnsemble accepted) {
-        Desired desired = Desired.of(accepted);
-        Observed observed = platform.observe(desired, accepted.status(), ReadMode.CACHED);
+    private EnsemblePlan forecast(SpecPlan plan, StoredEnsemble ensemble) {
+        Desired desired = Desired.of(ensemble);
+        Observed observed = platform.observe(desired, ensemble.status(), ReadMode.CACHED);
         Revision revision = dryRun.targetRevision(desired);
         Instant now = clock.instant();
-        Forecast forecast = Forecast.of(accepted, observed, revision, now);
+        Forecast forecast = Forecast.of(ensemble, observed, revision, now);
         History history = store.history(plan.id());
         return plan.warning(Stop.warning(desired, observed))
                 .with(
                         forecast,
-                        Continuation.of(forecast, accepted, observed, revision, now),
+                        Continuation.of(forecast, ensemble, observed, revision, now),
                         role -> RestartDurations.expected(history, role),
-                        instancesToRestart(observed, revision, forecast).entrySet().stream()
-                                .map(member -> tryEviction(plan.id(), member.getKey(), member.getValue(), observed))
+                        findInstancesToRestart(observed, revision, forecast).entrySet().stream()
+                                .map(member -> dryRunEviction(plan.id(), member.getKey(), member.getValue(), observed))
                                 .toList())
-                .withFindingsIn(accepted.status());
+                .withFindingsIn(ensemble.status());
     }
 
     /**
      * Returns the instances that would be restarted, by member. A forecast that stops at a closed gate omits later
      * restarts, so every outdated instance is included too.
      */
-    private static SortedMap<Integer, Instance> instancesToRestart(
+    private static SortedMap<Integer, Instance> findInstancesToRestart(
             Observed observed, Revision revision, Forecast forecast) {
-        Set<Integer> restarts = forecast.steps().stream()
+        Set<Integer> restartedIds = forecast.steps().stream()
                 .map(ForecastStep::step)
                 .filter(step -> step.kind().restartsMember())
                 .flatMap(step -> step.affectedMember().stream())
                 .collect(Collectors.toSet());
         SortedMap<Integer, Instance> instances = new TreeMap<>();
         observed.members().forEach(member -> member.instance()
-                .filter(instance ->
-                        restarts.contains(member.id()) || !instance.aspects().equals(revision.aspects()))
+                .filter(instance -> restartedIds.contains(member.id())
+                        || !instance.aspects().equals(revision.aspects()))
                 .ifPresent(instance -> instances.put(member.id(), instance)));
         return instances;
     }
 
-    private EvictionTrial tryEviction(EnsembleId id, int member, Instance instance, Observed observed) {
+    private EvictionTrial dryRunEviction(EnsembleId id, int member, Instance instance, Observed observed) {
         return dryRun.evict(id, instance).accept(new Outcome.Visitor<>() {
             @Override
             public EvictionTrial visit(Outcome.Applied applied) {

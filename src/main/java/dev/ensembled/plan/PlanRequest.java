@@ -43,7 +43,7 @@ public record PlanRequest(
             text = Objects.requireNonNullElse(text, "");
         }
 
-        /** Converts a file, and gives it its path in the repository. */
+        /** Converts a source file, using the given path in the repository. */
         public static File of(SourceFile file, String path) {
             return new File(
                     path,

@@ -28,52 +28,55 @@ import org.jboss.logging.Logger;
 
 /**
  * Publishes a {@code Planned} event when an accepted commit changes an ensemble. The event lists the resulting restarts
- * and the fields that cause them. The forecast reuses a cycle's observation, so no server is queried again, and it runs
- * on its own thread, so no cycle waits for it. If the forecast fails or the daemon exits first, no event is published.
- * Thread-safe.
+ * and the fields that cause them. The forecast reuses a cycle's observation, so the servers are not queried again. It
+ * runs on its own thread, so it does not delay reconciliation. If the forecast fails or the daemon exits first, no
+ * event is published. This class is thread-safe.
  */
 public final class PlannedEvents implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PlannedEvents.class);
 
     private final EnsembleStore store;
     private final Clock clock;
-    private final PerEnsemble<PendingChange> pending;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
-        Thread created = new Thread(work, "planned-events");
-        created.setDaemon(true);
-        return created;
+    private final PerEnsemble<PendingChange> pendingChanges;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "planned-events");
+        thread.setDaemon(true);
+        return thread;
     });
 
     private record PendingChange(String commit, List<SpecChange> changes) {}
 
     public PlannedEvents(EnsembleStore store, Clock clock) {
         this.store = store;
-        this.pending = store.inMemory().perEnsemble();
+        this.pendingChanges = store.inMemory().perEnsemble();
         this.clock = clock;
     }
 
     /** Records that a spec with these changes is about to be accepted from a commit. */
-    void accepting(EnsembleId id, String commit, List<SpecChange> changes) {
-        pending.put(id, new PendingChange(commit, changes));
+    void recordPendingChange(EnsembleId id, String commit, List<SpecChange> changes) {
+        pendingChanges.put(id, new PendingChange(commit, changes));
     }
 
     /** Discards the pending change, because storing it failed. */
-    void notAccepted(EnsembleId id) {
-        pending.remove(id);
+    void discardPendingChange(EnsembleId id) {
+        pendingChanges.remove(id);
     }
 
     /** Called after each cycle. The first cycle that observes the accepted spec's revision triggers the event. */
     public void seen(EnsembleId id, ReconcileCycle.Result result) {
-        PendingChange change = pending.get(id);
-        boolean matchesCommit = change != null
+        PendingChange change = pendingChanges.get(id);
+        boolean isSameCommit = change != null
                 && Optional.ofNullable(result.status().source())
                         .map(SourceStatus::commit)
                         .filter(change.commit()::equals)
                         .isPresent();
         Observed observed = result.observed();
-        if (matchesCommit && isApplied(observed) && !awaitsLogVolume(result) && pending.remove(id, change)) {
+        if (isSameCommit
+                && isApplied(observed)
+                && !isWaitingForLogVolume(result)
+                && pendingChanges.remove(id, change)) {
             try {
-                thread.execute(() -> publish(id, change, observed, clock.instant()));
+                executor.execute(() -> publish(id, change, observed, clock.instant()));
             } catch (RejectedExecutionException e) {
                 LogEntry.of("the daemon ends, no event")
                         .with(LogKey.ENSEMBLE, id)
@@ -91,7 +94,7 @@ public final class PlannedEvents implements AutoCloseable {
     }
 
     /** The pod template gets a new log volume only when the StatefulSet is re-created. Before that, a forecast would show no restart. */
-    private static boolean awaitsLogVolume(ReconcileCycle.Result result) {
+    private static boolean isWaitingForLogVolume(ReconcileCycle.Result result) {
         Observed observed = result.observed();
         return result.ensemble().spec().storage().log() != null
                 && observed.objects().stream().anyMatch(object -> object.state() == ObjectState.State.LAGGING)
@@ -100,14 +103,16 @@ public final class PlannedEvents implements AutoCloseable {
 
     private void publish(EnsembleId id, PendingChange change, Observed observed, Instant now) {
         try {
-            Optional<StoredEnsemble> accepted = store.get(id).filter(stored -> stored.source()
+            Optional<StoredEnsemble> ensemble = store.get(id).filter(candidate -> candidate
+                    .source()
                     .map(SourceStatus::commit)
                     .filter(change.commit()::equals)
                     .isPresent());
-            if (accepted.isPresent()) {
-                Revision desired = observed.revisions().desired().orElseThrow();
-                Forecast forecast = Forecast.of(accepted.get(), observed, desired, now);
-                Optional<Continuation> continuation = Continuation.of(forecast, accepted.get(), observed, desired, now);
+            if (ensemble.isPresent()) {
+                Revision desiredRevision = observed.revisions().desired().orElseThrow();
+                Forecast forecast = Forecast.of(ensemble.get(), observed, desiredRevision, now);
+                Optional<Continuation> continuation =
+                        Continuation.of(forecast, ensemble.get(), observed, desiredRevision, now);
                 String line = PlannedLine.of(change.commit(), change.changes(), forecast, continuation);
                 store.publish(id, new EnsembleEvent(false, "Planned", line));
             }
@@ -121,6 +126,6 @@ public final class PlannedEvents implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param origin the source's identity
  * @param specs a reader with the source's policy
  * @param directory the directory that the source reads; empty for the whole repository
- * @param context supplies the current state that the source must consider besides its own commits
+ * @param context supplies the source's namespace restrictions and the current state of the other sources
  */
 public record PlannedSource(Origin origin, SpecReader specs, String directory, Supplier<SourceContext> context) {
     String name() {

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  *
  * <p>Planning runs in the daemon, because the CLI would need to read Secrets, reach the servers, and match the daemon's
  * version and settings. Nothing is written and no server is restarted, but dry runs do call admission webhooks.
- * Thread-safe.
+ * This class is thread-safe.
  */
 public final class Planner implements AutoCloseable {
     /** The maximum number of forecasts in one plan. Each forecast queries an ensemble's servers. */
@@ -58,8 +58,8 @@ public final class Planner implements AutoCloseable {
     private final EnsembleForecast forecasts;
     private final Set<String> destinations;
     private final Map<String, PlannedSource> sources = new LinkedHashMap<>();
-    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, work -> {
-        Thread thread = new Thread(work, "plan");
+    private final ExecutorService executor = Executors.newFixedThreadPool(THREADS, task -> {
+        Thread thread = new Thread(task, "plan");
         thread.setDaemon(true);
         return thread;
     });
@@ -102,35 +102,36 @@ public final class Planner implements AutoCloseable {
     /**
      * Returns the plan for the files of a request.
      *
-     * @param visible the namespaces whose ensembles the client may read; all others are omitted
+     * @param namespaceFilter the namespaces whose ensembles the client may read; all others are omitted
      * @throws RequestTooLargeException if the request exceeds a limit
      * @throws UnknownSourceException if the source is unknown or ambiguous
      * @throws dev.ensembled.reconciler.cycle.RetryLaterException if the store cannot be read
      */
-    public CommitPlan plan(PlanRequest request, Predicate<String> visible) {
+    public CommitPlan plan(PlanRequest request, Predicate<String> namespaceFilter) {
         if (request.files().size() > PlanRequest.MAX_FILES) {
             throw new RequestTooLargeException("the request has more than " + PlanRequest.MAX_FILES + " files");
         }
-        PlannedSource source = source(Optional.ofNullable(request.source()));
+        PlannedSource source = resolveSource(Optional.ofNullable(request.source()));
         List<String> notes = new ArrayList<>();
-        ParsedCommit all = parse(source, inDirectory(source.directory(), request.files(), notes));
-        ParsedCommit parsed = onlyVisible(all, visible, notes);
-        List<StoredEnsemble> accepted = store.list().stream()
-                .filter(ensemble -> visible.test(ensemble.id().namespace()))
-                .filter(inScope(request, parsed))
+        ParsedCommit fullCommit = parse(source, selectFiles(source.directory(), request.files(), notes));
+        ParsedCommit parsedCommit = filterByNamespace(fullCommit, namespaceFilter, notes);
+        List<StoredEnsemble> storedEnsembles = store.list().stream()
+                .filter(ensemble -> namespaceFilter.test(ensemble.id().namespace()))
+                .filter(scopeFilter(request, parsedCommit))
                 .toList();
-        AcceptanceResult decided = Acceptance.decide(source.commit(PLANNED_COMMIT), parsed, accepted, gone -> Map.of());
-        List<Violation> violations = Stream.concat(parsed.violations().stream(), decided.violations().stream())
+        AcceptanceResult acceptance =
+                Acceptance.decide(source.commit(PLANNED_COMMIT), parsedCommit, storedEnsembles, removals -> Map.of());
+        List<Violation> violations = Stream.concat(parsedCommit.violations().stream(), acceptance.violations().stream())
                 .distinct()
                 .sorted()
                 .toList();
-        List<SpecPlan> specs = SpecPlans.of(parsed, decided, accepted);
-        specs.forEach(spec -> missingDestination(spec).ifPresent(notes::add));
-        List<EnsemblePlan> plans = forecast(specs, accepted, notes);
+        List<SpecPlan> specs = SpecPlans.of(parsedCommit, acceptance, storedEnsembles);
+        specs.forEach(spec -> checkBackupDestination(spec).ifPresent(notes::add));
+        List<EnsemblePlan> plans = forecast(specs, storedEnsembles, notes);
         return CommitPlan.of(
                 violations,
                 plans.stream()
-                        .map(plan -> withNotes(plan, parsed))
+                        .map(plan -> withNotes(plan, parsedCommit))
                         .sorted(EnsemblePlan.ORDER)
                         .toList(),
                 notes);
@@ -140,7 +141,7 @@ public final class Planner implements AutoCloseable {
      * Warns about an unknown backup destination. The forecast would not show it, because it assumes that backups
      * succeed.
      */
-    private Optional<String> missingDestination(SpecPlan plan) {
+    private Optional<String> checkBackupDestination(SpecPlan plan) {
         return plan.wanted()
                 .map(EnsembleSpec::backup)
                 .map(BackupSpec::destination)
@@ -150,58 +151,61 @@ public final class Planner implements AutoCloseable {
                         + name + "\": docs/backups.md#destinations");
     }
 
-    private static EnsemblePlan withNotes(EnsemblePlan plan, ParsedCommit parsed) {
-        return parsed.ensembles().stream()
-                .filter(found -> found.id().equals(plan.id()))
+    private static EnsemblePlan withNotes(EnsemblePlan plan, ParsedCommit parsedCommit) {
+        return parsedCommit.ensembles().stream()
+                .filter(definition -> definition.id().equals(plan.id()))
                 .findFirst()
-                .map(found -> plan.with(found.notes()))
+                .map(definition -> plan.with(definition.notes()))
                 .orElse(plan);
     }
 
-    private PlannedSource source(Optional<String> name) {
+    private PlannedSource resolveSource(Optional<String> name) {
         if (name.isEmpty() && sources.size() == 1) {
             return sources.values().iterator().next();
         }
         return name.map(sources::get)
                 .orElseThrow(() -> new UnknownSourceException(
-                        name.map(unknown -> "the daemon has no source \"" + SafeText.of(unknown) + "\"")
+                        name.map(unknownName -> "the daemon has no source \"" + SafeText.of(unknownName) + "\"")
                                         .orElse("the daemon has several sources, and the request names none")
                                 + ": choose one of " + String.join(", ", sources.keySet()) + " (--source)"));
     }
 
-    private static List<SourceFile> inDirectory(String directory, List<PlanRequest.File> request, List<String> notes) {
+    private static List<SourceFile> selectFiles(String directory, List<PlanRequest.File> request, List<String> notes) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
-        List<String> above = SpecFileName.kustomizationsAbove(directory);
-        Map<Boolean, List<PlanRequest.File>> byContext = request.stream()
-                .collect(Collectors.partitioningBy(
-                        file -> above.contains(file.path()) || isBareKustomization(prefix, file.path())));
-        List<PlanRequest.File> files = byContext.get(false);
-        List<PlanRequest.File> inside =
+        List<String> parentKustomizations = SpecFileName.kustomizationsAbove(directory);
+        Map<Boolean, List<PlanRequest.File>> filesByIsContext = request.stream()
+                .collect(Collectors.partitioningBy(file ->
+                        parentKustomizations.contains(file.path()) || isBareKustomization(prefix, file.path())));
+        List<PlanRequest.File> files = filesByIsContext.get(false);
+        List<PlanRequest.File> filesInDirectory =
                 files.stream().filter(file -> file.path().startsWith(prefix)).toList();
-        if (inside.size() < files.size()) {
+        if (filesInDirectory.size() < files.size()) {
             notes.add("files outside of " + directory + ", the directory that ensembled follows, are left out: "
-                    + (files.size() - inside.size()));
+                    + (files.size() - filesInDirectory.size()));
         }
-        List<SourceFile> read = inside.stream()
+        List<SourceFile> specFiles = filesInDirectory.stream()
                 .filter(file -> SpecFileName.objection(file.path().substring(prefix.length()))
                         .isEmpty())
                 .map(PlanRequest.File::sourceFile)
                 .toList();
         // Mention files in hidden directories only if no other file was read. Most repositories have some for other
         // tools.
-        long skipped = inside.stream()
+        long skippedCount = filesInDirectory.stream()
                 .map(file -> file.path()
                         .substring(
-                                read.isEmpty() ? prefix.length() : file.path().lastIndexOf('/') + 1))
+                                specFiles.isEmpty()
+                                        ? prefix.length()
+                                        : file.path().lastIndexOf('/') + 1))
                 .filter(name -> SpecFileName.objection(name).isPresent())
                 .count();
-        if (skipped > 0) {
+        if (skippedCount > 0) {
             notes.add(
                     "files that the daemon does not read are left out, since their names are hidden or do not end with"
-                            + " .yaml or .yml: " + skipped);
+                            + " .yaml or .yml: " + skippedCount);
         }
-        return Stream.concat(read.stream(), byContext.get(true).stream().map(file -> file.sourceFile()
-                        .asContext()))
+        return Stream.concat(
+                        specFiles.stream(), filesByIsContext.get(true).stream().map(file -> file.sourceFile()
+                                .asContext()))
                 .toList();
     }
 
@@ -225,67 +229,72 @@ public final class Planner implements AutoCloseable {
         throw new RequestTooLargeException("the daemon accepts no commit with " + CommitReader.LIMITS);
     }
 
-    private static ParsedCommit onlyVisible(ParsedCommit parsed, Predicate<String> visible, List<String> notes) {
-        Set<String> hidden = parsed.ensembles().stream()
-                .map(found -> found.id().namespace())
-                .filter(namespace -> !visible.test(namespace))
+    private static ParsedCommit filterByNamespace(
+            ParsedCommit parsedCommit, Predicate<String> namespaceFilter, List<String> notes) {
+        Set<String> hiddenNamespaces = parsedCommit.ensembles().stream()
+                .map(definition -> definition.id().namespace())
+                .filter(namespace -> !namespaceFilter.test(namespace))
                 .collect(Collectors.toCollection(java.util.TreeSet::new));
-        if (hidden.isEmpty()) {
-            return parsed;
+        if (hiddenNamespaces.isEmpty()) {
+            return parsedCommit;
         }
         notes.add("ensembles of these namespaces are left out, because you may not get zookeeperensembles there: "
-                + String.join(", ", hidden));
+                + String.join(", ", hiddenNamespaces));
         return new ParsedCommit(
-                parsed.ensembles().stream()
-                        .filter(found -> !hidden.contains(found.id().namespace()))
+                parsedCommit.ensembles().stream()
+                        .filter(definition ->
+                                !hiddenNamespaces.contains(definition.id().namespace()))
                         .toList(),
-                parsed.violations(),
-                parsed.invalid(),
-                parsed.invalidPaths(),
-                parsed.notes(),
-                parsed.files());
+                parsedCommit.violations(),
+                parsedCommit.invalid(),
+                parsedCommit.invalidPaths(),
+                parsedCommit.notes(),
+                parsedCommit.files());
     }
 
     /**
      * Selects the ensembles that the plan covers. In a partial request, an ensemble that the files do not define may be
      * defined elsewhere, so it is included only if it came from one of these files.
      */
-    private static Predicate<StoredEnsemble> inScope(PlanRequest request, ParsedCommit parsed) {
-        Set<EnsembleId> named = parsed.ensembles().stream()
+    private static Predicate<StoredEnsemble> scopeFilter(PlanRequest request, ParsedCommit parsedCommit) {
+        Set<EnsembleId> definedIds = parsedCommit.ensembles().stream()
                 .map(ParsedCommit.Found::id)
                 .collect(Collectors.toCollection(java.util.HashSet::new));
-        named.addAll(parsed.invalid());
+        definedIds.addAll(parsedCommit.invalid());
         return ensemble -> request.complete()
-                || named.contains(ensemble.id())
+                || definedIds.contains(ensemble.id())
                 || ensemble.source()
-                        .filter(source -> parsed.files().containsKey(source.path()))
+                        .filter(source -> parsedCommit.files().containsKey(source.path()))
                         .isPresent();
     }
 
-    private List<EnsemblePlan> forecast(List<SpecPlan> plans, Collection<StoredEnsemble> accepted, List<String> notes) {
-        Map<EnsembleId, StoredEnsemble> known = new HashMap<>();
-        accepted.forEach(ensemble -> known.put(ensemble.id(), ensemble));
-        List<CompletableFuture<EnsemblePlan>> running = new ArrayList<>();
-        int forecast = 0;
+    private List<EnsemblePlan> forecast(
+            List<SpecPlan> plans, Collection<StoredEnsemble> storedEnsembles, List<String> notes) {
+        Map<EnsembleId, StoredEnsemble> storedById = new HashMap<>();
+        storedEnsembles.forEach(ensemble -> storedById.put(ensemble.id(), ensemble));
+        List<CompletableFuture<EnsemblePlan>> futures = new ArrayList<>();
+        int forecastCount = 0;
         for (SpecPlan plan : plans) {
-            boolean observe = plan.wanted().isPresent() && forecast < MAX_FORECASTS;
-            forecast += observe ? 1 : 0;
-            running.add(
-                    observe
+            boolean shouldForecast = plan.wanted().isPresent() && forecastCount < MAX_FORECASTS;
+            forecastCount += shouldForecast ? 1 : 0;
+            futures.add(
+                    shouldForecast
                             ? CompletableFuture.supplyAsync(
-                                    () -> forecasts.of(plan, Optional.ofNullable(known.get(plan.id()))), threads)
+                                    () -> forecasts.buildPlan(plan, Optional.ofNullable(storedById.get(plan.id()))),
+                                    executor)
                             : CompletableFuture.completedFuture(plan.withoutSteps()));
         }
-        long changed = plans.stream().filter(plan -> plan.wanted().isPresent()).count();
-        if (changed > forecast) {
-            notes.add("the steps are shown for " + forecast + " of " + changed
+        long changedCount =
+                plans.stream().filter(plan -> plan.wanted().isPresent()).count();
+        if (changedCount > forecastCount) {
+            notes.add("the steps are shown for " + forecastCount + " of " + changedCount
                     + " ensembles that change: request the plan of fewer files");
         }
-        return running.stream().map(CompletableFuture::join).toList();
+        return futures.stream().map(CompletableFuture::join).toList();
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Makes the plan of files that are not pushed yet: reads the store and observes the ensembles that they change, and
- * changes nothing.
+ * Computes the plan for files that have not been pushed yet. Planning reads the store and observes the affected
+ * ensembles, but does not change anything.
  */
 package dev.ensembled.plan;

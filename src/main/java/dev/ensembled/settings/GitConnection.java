@@ -26,25 +26,29 @@ final class GitConnection {
         return git.uri().filter(uri -> !uri.isBlank()).map(uri -> {
             GitSettings settings = new GitSettings(
                     RemoteUrl.of(uri),
-                    reference(git),
+                    resolveReference(git),
                     git.allowRewrite(),
                     git.path().orElse(""),
                     git.interval(),
                     git.timeout(),
-                    SourceSettings.files(RemoteUrl.of(uri), git.credentials()),
-                    cache(git),
+                    SourceSettings.credentialFiles(RemoteUrl.of(uri), git.credentials()),
+                    cacheDirectory(git),
                     new SignaturePolicy(git.verify(), git.signers()));
             return new SourceSettings(
-                    Origin.DEFAULT_NAME, settings, git.credentials(), Set.of(), forge(git.forge(), settings));
+                    Origin.DEFAULT_NAME,
+                    settings,
+                    git.credentials(),
+                    Set.of(),
+                    buildForgeSettings(git.forge(), settings));
         });
     }
 
     /** The Git cache directory of the default source. Other sources use subdirectories of it. */
-    static Path cache(Settings.Git git) {
+    static Path cacheDirectory(Settings.Git git) {
         return git.cache().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"), "ensembled-git"));
     }
 
-    private static Optional<ForgeSettings> forge(Settings.Forge forge, GitSettings git) {
+    private static Optional<ForgeSettings> buildForgeSettings(Settings.Forge forge, GitSettings git) {
         return forge.type()
                 .map(type -> ForgeSettings.of(
                         type,
@@ -56,7 +60,7 @@ final class GitConnection {
                         forge.context()));
     }
 
-    private static Reference reference(Settings.Git git) {
+    private static Reference resolveReference(Settings.Git git) {
         Map<String, Optional<String>> values =
                 Map.of("branch", git.branch(), "tag", git.tag(), "semver", git.semver(), "commit", git.commit());
         return ReferenceChoice.of(values::get, setting -> "ENSEMBLED_GIT_" + setting.toUpperCase(Locale.ROOT));

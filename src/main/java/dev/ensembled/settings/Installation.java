@@ -47,15 +47,15 @@ public final class Installation {
         return new Mirror(settings.defaultImageRepository(), settings.defaultPullSecret());
     }
 
-    /** Returns what this installation allows ensembles to do. */
+    /** Returns the policy that ensembles must satisfy in this installation. */
     public static Policy policy(Settings settings) {
         return policy(settings, NAMESPACE_FILE);
     }
 
-    static Policy policy(Settings settings, Path ownNamespace) {
+    static Policy policy(Settings settings, Path namespaceFile) {
         return new Policy(
                 settings.namespaces().orElse(Set.of()),
-                namespace(ownNamespace),
+                namespace(namespaceFile),
                 settings.podSecurity(),
                 settings.jvmOptions(),
                 settings.serviceAccounts().orElse(Set.of()),

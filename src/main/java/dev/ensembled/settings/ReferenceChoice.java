@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class ReferenceChoice {
     private static final String DEFAULT_BRANCH = "main";
 
-    private final Map<String, Supplier<Reference>> configured = new LinkedHashMap<>();
+    private final Map<String, Supplier<Reference>> referencesBySetting = new LinkedHashMap<>();
 
     /**
      * Returns the configured reference, or the default branch.
@@ -26,25 +26,26 @@ final class ReferenceChoice {
      */
     static Reference of(Function<String, Optional<String>> value, Function<String, String> displayName) {
         ReferenceChoice choice = new ReferenceChoice();
-        Map<String, Function<String, Reference>> kinds = new LinkedHashMap<>();
-        kinds.put("branch", Branch::new);
-        kinds.put("tag", Tag::new);
-        kinds.put("semver", VersionRange::new);
-        kinds.put("commit", FixedCommit::new);
-        kinds.forEach((setting, create) -> value.apply(setting)
+        Map<String, Function<String, Reference>> factories = new LinkedHashMap<>();
+        factories.put("branch", Branch::new);
+        factories.put("tag", Tag::new);
+        factories.put("semver", VersionRange::new);
+        factories.put("commit", FixedCommit::new);
+        factories.forEach((setting, factory) -> value.apply(setting)
                 .map(String::strip)
                 .filter(text -> !text.isEmpty())
-                .ifPresent(text -> choice.configured.put(displayName.apply(setting), () -> create.apply(text))));
-        return choice.reference();
+                .ifPresent(
+                        text -> choice.referencesBySetting.put(displayName.apply(setting), () -> factory.apply(text))));
+        return choice.resolve();
     }
 
-    private Reference reference() {
-        if (configured.size() > 1) {
-            throw new IllegalArgumentException(String.join(" and ", configured.keySet())
+    private Reference resolve() {
+        if (referencesBySetting.size() > 1) {
+            throw new IllegalArgumentException(String.join(" and ", referencesBySetting.keySet())
                     + " are set, but a source follows one reference: leave only one of them set");
         }
-        return configured.isEmpty()
+        return referencesBySetting.isEmpty()
                 ? new Branch(DEFAULT_BRANCH)
-                : configured.values().iterator().next().get();
+                : referencesBySetting.values().iterator().next().get();
     }
 }

@@ -70,7 +70,10 @@ public interface Settings {
     @WithDefault("15s")
     Duration resync();
 
-    /** How long a cycle may take before its worker counts as wedged. Well above the sum of a cycle's timeouts. */
+    /**
+     * How long a cycle may take before its worker is considered stuck. It should be well above the sum of a cycle's
+     * timeouts.
+     */
     @WithDefault("3m")
     Duration wedgedAfter();
 
@@ -246,7 +249,7 @@ public interface Settings {
         /** The client ID for which the API server accepts tokens. */
         Optional<String> clientId();
 
-        /** Absent for a public client. */
+        /** The client secret; absent for a public client. */
         Optional<String> clientSecret();
 
         /**

@@ -22,47 +22,49 @@ public final class SourceList {
     public static List<SourceSettings> of(Settings settings) {
         List<SourceSettings> sources = new ArrayList<>();
         GitConnection.of(settings.git()).ifPresent(sources::add);
-        boolean fromEnvironment = !sources.isEmpty();
-        file(settings)
-                .ifPresent(file -> sources.addAll(new SourcesFile(file, GitConnection.cache(settings.git())).read()));
-        requireDistinct(sources, fromEnvironment);
+        boolean hasEnvironmentSource = !sources.isEmpty();
+        sourcesFile(settings)
+                .ifPresent(file ->
+                        sources.addAll(new SourcesFile(file, GitConnection.cacheDirectory(settings.git())).read()));
+        requireDistinct(sources, hasEnvironmentSource);
         return List.copyOf(sources);
     }
 
     /** Whether any source is configured, whether or not its settings are valid. */
     public static boolean isConfigured(Settings settings) {
-        return settings.git().uri().isPresent() || file(settings).isPresent();
+        return settings.git().uri().isPresent() || sourcesFile(settings).isPresent();
     }
 
-    private static Optional<Path> file(Settings settings) {
+    private static Optional<Path> sourcesFile(Settings settings) {
         return settings.sources().filter(file -> !file.toString().isBlank());
     }
 
-    private static void requireDistinct(List<SourceSettings> sources, boolean fromEnvironment) {
-        Map<String, String> byStatus = new HashMap<>();
-        Map<String, String> byOrigin = new HashMap<>();
-        Map<String, SourceSettings> byName = new HashMap<>();
+    private static void requireDistinct(List<SourceSettings> sources, boolean hasEnvironmentSource) {
+        Map<String, String> namesByStatusContext = new HashMap<>();
+        Map<String, String> namesByOrigin = new HashMap<>();
+        Map<String, SourceSettings> sourcesByName = new HashMap<>();
         for (SourceSettings source : sources) {
             String name = source.name();
-            if (byName.put(name, source) != null) {
+            if (sourcesByName.put(name, source) != null) {
                 throw new IllegalArgumentException(
-                        fromEnvironment && name.equals(Origin.DEFAULT_NAME)
+                        hasEnvironmentSource && name.equals(Origin.DEFAULT_NAME)
                                 ? "the source default is set by ENSEMBLED_GIT_URI and in the file of ENSEMBLED_SOURCES;"
                                         + " expected once: rename it in the file, or unset ENSEMBLED_GIT_URI"
                                 : "the file of ENSEMBLED_SOURCES has several sources with the name " + name
                                         + "; expected different names: rename all but one");
             }
             source.forge().ifPresent(forge -> {
-                String reporter = byStatus.put(forge.api() + " " + forge.repository() + " " + forge.context(), name);
-                if (reporter != null) {
-                    throw new IllegalArgumentException("the sources " + reporter + " and " + name
+                String conflictingName =
+                        namesByStatusContext.put(forge.api() + " " + forge.repository() + " " + forge.context(), name);
+                if (conflictingName != null) {
+                    throw new IllegalArgumentException("the sources " + conflictingName + " and " + name
                             + " report to the same repository of a forge in the same context; expected different"
                             + " contexts: set context of the forge of one of them");
                 }
             });
-            String other = byOrigin.put(source.git().origin(), name);
-            if (other != null) {
-                throw new IllegalArgumentException("the sources " + other + " and " + name
+            String otherName = namesByOrigin.put(source.git().origin(), name);
+            if (otherName != null) {
+                throw new IllegalArgumentException("the sources " + otherName + " and " + name
                         + " have the same repository, path and reference; expected different ones: remove one of them");
             }
         }

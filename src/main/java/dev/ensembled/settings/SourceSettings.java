@@ -32,7 +32,7 @@ public record SourceSettings(
     /**
      * Returns the credential files as Kubernetes mounts a Secret: one file per key. A missing file may appear later.
      */
-    static GitSettings.Files files(RemoteUrl url, Path credentials) {
+    static GitSettings.Files credentialFiles(RemoteUrl url, Path credentials) {
         GitSettings.Files files = new GitSettings.Files(
                 Optional.of(credentials.resolve("username")),
                 Optional.of(credentials.resolve("password")),

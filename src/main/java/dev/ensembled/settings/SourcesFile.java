@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** Reads the mounted YAML list of sources, with strict validation and size limits. */
 final class SourcesFile {
-    /** Each source needs a thread and a clone. */
+    /** The number of sources is limited, because each source needs a thread and a clone. */
     private static final int MAX_SOURCES = 50;
 
     private static final Path DEFAULT_CREDENTIALS = Path.of("/etc/ensembled/sources");
@@ -63,10 +63,10 @@ final class SourcesFile {
      *     was expected
      */
     List<SourceSettings> read() {
-        return file.entries().stream().map(this::source).toList();
+        return file.entries().stream().map(this::parseSource).toList();
     }
 
-    private SourceSettings source(ListEntry entry) {
+    private SourceSettings parseSource(ListEntry entry) {
         entry.requireKnown(FIELDS);
         String name = entry.name();
         String uri = entry.text("uri")
@@ -74,7 +74,7 @@ final class SourcesFile {
                 .orElseThrow(() -> entry.invalid(
                         "uri", "uri of the source " + name + " is not set; expected the URL of a repository"));
         try {
-            return source(entry, name, uri);
+            return parseSource(entry, name, uri);
         } catch (ListEntry.InvalidException e) {
             throw e;
         } catch (IllegalArgumentException e) {
@@ -82,7 +82,7 @@ final class SourcesFile {
         }
     }
 
-    private SourceSettings source(ListEntry entry, String name, String uri) {
+    private SourceSettings parseSource(ListEntry entry, String name, String uri) {
         Path credentials = entry.text("credentials").map(Path::of).orElseGet(() -> DEFAULT_CREDENTIALS.resolve(name));
         GitSettings git = new GitSettings(
                 RemoteUrl.of(uri),
@@ -91,10 +91,10 @@ final class SourcesFile {
                 entry.text("path").orElse(""),
                 entry.duration("interval", DEFAULT_INTERVAL),
                 entry.duration("timeout", DEFAULT_TIMEOUT),
-                SourceSettings.files(RemoteUrl.of(uri), credentials),
+                SourceSettings.credentialFiles(RemoteUrl.of(uri), credentials),
                 cache.resolve("sources").resolve(name),
                 new SignaturePolicy(
-                        requiredSignature(entry),
+                        parseRequiredSignature(entry),
                         entry.text("signers").map(Path::of).orElse(DEFAULT_SIGNERS)));
         Set<String> namespaces = entry.texts("namespaces");
         for (String namespace : namespaces) {
@@ -110,13 +110,13 @@ final class SourcesFile {
                 git,
                 credentials,
                 namespaces,
-                entry.mapping("forge").map(forge -> forge(forge, git, credentials)));
+                entry.mapping("forge").map(forge -> parseForge(forge, git, credentials)));
     }
 
-    private static ForgeSettings forge(ListEntry forge, GitSettings git, Path credentials) {
+    private static ForgeSettings parseForge(ListEntry forge, GitSettings git, Path credentials) {
         forge.requireKnown(FORGE_FIELDS);
         return ForgeSettings.of(
-                type(forge),
+                parseForgeType(forge),
                 git.url(),
                 forge.text("api"),
                 forge.text("repository"),
@@ -125,7 +125,7 @@ final class SourcesFile {
                 forge.text("context").orElse(DEFAULT_CONTEXT));
     }
 
-    private static ForgeSettings.Type type(ListEntry forge) {
+    private static ForgeSettings.Type parseForgeType(ListEntry forge) {
         String text = forge.text("type").orElse("");
         return Arrays.stream(ForgeSettings.Type.values())
                 .filter(type -> type.name().toLowerCase(Locale.ROOT).equals(text))
@@ -135,7 +135,7 @@ final class SourcesFile {
                         "type of the forge is \"" + SafeText.of(text) + "\"; expected gitea, github or gitlab"));
     }
 
-    private static SignaturePolicy.Required requiredSignature(ListEntry entry) {
+    private static SignaturePolicy.Required parseRequiredSignature(ListEntry entry) {
         return entry.text("verify")
                 .map(text -> switch (text) {
                     case "none" -> SignaturePolicy.Required.NONE;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Runs a reporter, in its own thread, for each source that has a Git provider configured. Thread-safe. */
 public final class ForgeReporters implements AutoCloseable {
-    private final Map<String, ForgeReporter> bySource = new LinkedHashMap<>();
+    private final Map<String, ForgeReporter> reportersBySource = new LinkedHashMap<>();
 
     /**
      * Creates reporters that do nothing until they are started.
@@ -25,9 +25,9 @@ public final class ForgeReporters implements AutoCloseable {
             Planner planner,
             Supplier<? extends Map<EnsembleId, ReconcileResult>> results,
             Clock clock) {
-        sources.all().forEach((name, source) -> source.settings()
+        sources.sourcesByName().forEach((name, source) -> source.settings()
                 .forge()
-                .ifPresent(forge -> bySource.put(
+                .ifPresent(forge -> reportersBySource.put(
                         name,
                         new ForgeReporter(
                                 forge,
@@ -39,35 +39,36 @@ public final class ForgeReporters implements AutoCloseable {
     }
 
     public void start() {
-        bySource.values().forEach(ForgeReporter::start);
+        reportersBySource.values().forEach(ForgeReporter::start);
     }
 
     /** Triggers planning of a source's pull requests, if the source has a reporter. */
     void pullRequestsChanged(String source) {
-        Optional.ofNullable(bySource.get(source)).ifPresent(ForgeReporter::pullRequestsChanged);
+        Optional.ofNullable(reportersBySource.get(source)).ifPresent(ForgeReporter::pullRequestsChanged);
     }
 
     /** Whether the source has a reporter. */
-    boolean has(String source) {
-        return bySource.containsKey(source);
+    boolean hasReporter(String source) {
+        return reportersBySource.containsKey(source);
     }
 
     /** Returns the current failure of each failing reporter, by source name. */
     public Map<String, ForgeReporter.Failure> failures() {
         Map<String, ForgeReporter.Failure> failures = new LinkedHashMap<>();
-        bySource.forEach((name, reporter) -> reporter.failure().ifPresent(failure -> failures.put(name, failure)));
+        reportersBySource.forEach(
+                (name, reporter) -> reporter.failure().ifPresent(failure -> failures.put(name, failure)));
         return failures;
     }
 
     /** Returns the number of queued writes, by source name. */
     public Map<String, Integer> waiting() {
-        Map<String, Integer> waiting = new LinkedHashMap<>();
-        bySource.forEach((name, reporter) -> waiting.put(name, reporter.waiting()));
-        return waiting;
+        Map<String, Integer> queueSizes = new LinkedHashMap<>();
+        reportersBySource.forEach((name, reporter) -> queueSizes.put(name, reporter.waiting()));
+        return queueSizes;
     }
 
     @Override
     public void close() {
-        bySource.values().forEach(ForgeReporter::close);
+        reportersBySource.values().forEach(ForgeReporter::close);
     }
 }

@@ -31,7 +31,7 @@ public final class Hints {
 
     /** Triggers planning of a source's pull requests; returns false if the source has no Git provider configured. */
     public boolean pullRequests(String source) {
-        return forges.has(source) && dispatch(new Hint(Hint.Kind.PULL_REQUESTS, source));
+        return forges.hasReporter(source) && dispatch(new Hint(Hint.Kind.PULL_REQUESTS, source));
     }
 
     private boolean dispatch(Hint hint) {

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * does not affect the others. They share only their {@link SharedDefinitions}. Thread-safe.
  */
 public final class Sources implements AutoCloseable {
-    private final Map<String, Source> all = new LinkedHashMap<>();
+    private final Map<String, Source> sourcesByName = new LinkedHashMap<>();
     private final Settings settings;
     private final SharedDefinitions definitions = new SharedDefinitions();
 
@@ -45,44 +45,45 @@ public final class Sources implements AutoCloseable {
      * @param store receives the specs from the sources' commits
      */
     public Sources(
-            List<SourceSettings> list,
+            List<SourceSettings> sourceSettings,
             Settings settings,
             Function<String, AcceptedCommits> records,
             SourceStore store,
             Clock clock) {
         this.settings = settings;
         String installation = Installation.name(settings);
-        list.forEach(source -> {
-            Origin origin = origin(source, list, installation);
+        sourceSettings.forEach(source -> {
+            Origin origin = createOrigin(source, sourceSettings, installation);
             GitSource git = new GitSource(
                     source.git(),
-                    new SourceScope(origin, source.namespaces(), definitions, neighbors(source, list)),
+                    new SourceScope(origin, source.namespaces(), definitions, findNeighbors(source, sourceSettings)),
                     records.apply(source.name()),
-                    new CommitReader(specs(source))::read,
+                    new CommitReader(createSpecReader(source))::read,
                     store,
                     clock);
-            all.put(source.name(), new Source(source, origin, git));
+            sourcesByName.put(source.name(), new Source(source, origin, git));
         });
     }
 
-    private static Origin origin(SourceSettings source, List<SourceSettings> list, String installation) {
-        Map<String, String> others = list.stream()
+    private static Origin createOrigin(
+            SourceSettings source, List<SourceSettings> sourceSettings, String installation) {
+        Map<String, String> otherOrigins = sourceSettings.stream()
                 .filter(other -> !other.name().equals(source.name()))
                 .collect(Collectors.toMap(
                         SourceSettings::name, other -> other.git().origin()));
-        return new Origin(source.git().origin(), installation, source.name(), others);
+        return new Origin(source.git().origin(), installation, source.name(), otherOrigins);
     }
 
-    private List<Neighbor> neighbors(SourceSettings source, List<SourceSettings> list) {
-        return list.stream()
+    private List<Neighbor> findNeighbors(SourceSettings source, List<SourceSettings> sourceSettings) {
+        return sourceSettings.stream()
                 .filter(other -> !other.name().equals(source.name())
                         && other.git().url().isSameRepository(source.git().url()))
-                .map(other -> new Neighbor(other.name(), other.git().path(), specs(other)))
+                .map(other -> new Neighbor(other.name(), other.git().path(), createSpecReader(other)))
                 .toList();
     }
 
     /** Each source has its own spec reader, because it may be limited to certain namespaces. */
-    private SpecReader specs(SourceSettings source) {
+    private SpecReader createSpecReader(SourceSettings source) {
         return new SpecReader(
                 settings.defaultNamespace(),
                 Installation.policy(settings).ofSource(source.name(), source.namespaces()),
@@ -91,55 +92,57 @@ public final class Sources implements AutoCloseable {
 
     /** Starts fetching. */
     public void start() {
-        all.values().forEach(entry -> entry.git().start());
+        sourcesByName.values().forEach(entry -> entry.git().start());
     }
 
     /** The sources by name, in configuration order. */
-    Map<String, Source> all() {
-        return all;
+    Map<String, Source> sourcesByName() {
+        return sourcesByName;
     }
 
     public Set<String> names() {
-        return all.keySet();
+        return sourcesByName.keySet();
     }
 
     /** Triggers a fetch of the named source, if it exists. */
     void fetchNow(String name) {
-        Optional.ofNullable(all.get(name)).ifPresent(entry -> entry.git().fetchNow());
+        Optional.ofNullable(sourcesByName.get(name))
+                .ifPresent(entry -> entry.git().fetchNow());
     }
 
     /** Whether a push to this ref of its repository may change which commit a source follows. */
     public boolean follows(String name, String ref) {
-        return all.containsKey(name) && all.get(name).git().movesWith(ref);
+        return sourcesByName.containsKey(name) && sourcesByName.get(name).git().movesWith(ref);
     }
 
     /** Makes the sources undo changes that other clients made in the store. */
     public void resync() {
-        all.values().forEach(entry -> entry.git().resync());
+        sourcesByName.values().forEach(entry -> entry.git().resync());
     }
 
     /** Returns a source's credentials directory; empty if there is no such source. */
     public Optional<Path> credentials(String name) {
-        return Optional.ofNullable(all.get(name)).map(entry -> entry.settings().credentials());
+        return Optional.ofNullable(sourcesByName.get(name))
+                .map(entry -> entry.settings().credentials());
     }
 
     /** Returns the fetch statistics, by source name. */
     public Map<String, GitSource.Fetches> fetches() {
         Map<String, GitSource.Fetches> fetches = new LinkedHashMap<>();
-        all.forEach((name, entry) -> fetches.put(name, entry.git().fetches()));
+        sourcesByName.forEach((name, entry) -> fetches.put(name, entry.git().fetches()));
         return fetches;
     }
 
     /** Returns the state of each source by name, in configuration order. */
     public Map<String, GitState> states() {
         Map<String, GitState> states = new LinkedHashMap<>();
-        all.forEach((name, entry) -> states.put(name, entry.git().state()));
+        sourcesByName.forEach((name, entry) -> states.put(name, entry.git().state()));
         return states;
     }
 
     /** Describes the first started source whose last heartbeat is before {@code limit}; empty if there is none. */
     public Optional<String> wedged(Instant limit) {
-        return all.values().stream()
+        return sourcesByName.values().stream()
                 .map(Source::git)
                 .filter(GitSource::hasStarted)
                 .filter(git -> git.lastHeartbeat().isBefore(limit))
@@ -149,27 +152,28 @@ public final class Sources implements AutoCloseable {
 
     /** Returns the sources to plan against. If none is configured, returns a placeholder that has accepted nothing. */
     public List<PlannedSource> planned() {
-        if (all.isEmpty()) {
+        if (sourcesByName.isEmpty()) {
             SpecReader specs = new SpecReader(
                     settings.defaultNamespace(), Installation.policy(settings), Installation.mirror(settings));
-            Origin none = new Origin("", Installation.name(settings));
-            return List.of(new PlannedSource(none, specs, "", () -> SourceContext.NONE));
+            Origin emptyOrigin = new Origin("", Installation.name(settings));
+            return List.of(new PlannedSource(emptyOrigin, specs, "", () -> SourceContext.NONE));
         }
-        return all.values().stream().map(this::planned).toList();
+        return sourcesByName.values().stream().map(this::toPlannedSource).toList();
     }
 
-    private PlannedSource planned(Source entry) {
+    private PlannedSource toPlannedSource(Source entry) {
         SourceSettings source = entry.settings();
         return new PlannedSource(
                 entry.origin(),
-                specs(source),
+                createSpecReader(source),
                 source.git().path(),
-                // A standby replica reads no sources, so its plans must not claim that a removal is waiting for one.
+                // A standby replica does not read sources, so its plans must not report that a removal is waiting for a
+                // source to be read.
                 () -> definitions.around(source.name(), source.namespaces()).allRead(entry.origin()));
     }
 
     @Override
     public void close() {
-        all.values().forEach(entry -> entry.git().close());
+        sourcesByName.values().forEach(entry -> entry.git().close());
     }
 }

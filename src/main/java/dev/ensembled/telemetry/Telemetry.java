@@ -51,7 +51,7 @@ public class Telemetry implements AutoCloseable {
         traces = TracedRollouts.export(config, clock);
         // Added before the log, so that a rollout's first log line already has the trace id
         traces.ifPresent(listeners::add);
-        listeners.add(new RolloutLog(ensemble -> traces.flatMap(traced -> traced.traceId(ensemble))));
+        listeners.add(new RolloutLog(ensemble -> traces.flatMap(rollouts -> rollouts.traceId(ensemble))));
         listeners.add(new RolloutNotifications(notifier, clock));
         listeners.add(new RolloutMetrics(registry, clock));
         metrics.register(apiRequests);

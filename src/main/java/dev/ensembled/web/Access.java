@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * Decides who may read what. Reading needs no login: clients that reach the loopback address may read everything, which
  * in a cluster requires permission to port-forward to the pod. Remote clients get only the probe results and the
- * endpoints that require a token, unless the settings allow more. Pure.
+ * endpoints that require a token, unless the settings allow more.
  *
  * @param network whether remote clients may read everything
  * @param metrics whether remote clients may read the metrics, under any host name
@@ -18,7 +18,7 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
     /** What to do with a request. */
     enum Verdict {
         SERVE,
-        /** Answer only whether the daemon is up. */
+        /** Report only whether the daemon is up. */
         PROBE,
         FOR_LOOPBACK_ONLY,
         /** The host name is not configured, which may indicate DNS rebinding. */
@@ -27,8 +27,8 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
         OTHER_SITE
     }
 
-    private static final String PROBES = "/q/health/";
-    private static final String AUTHENTICATED = "/api/v1/";
+    private static final String PROBE_PREFIX = "/q/health/";
+    private static final String API_PREFIX = "/api/v1/";
     private static final String METRICS = "/metrics";
     private static final Set<String> PROBE_NAMES = Set.of("live", "ready", "started");
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
@@ -46,16 +46,16 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
 
         /** Returns the name of the requested probe; empty if the request is not for a probe. */
         String probe() {
-            String name = path.startsWith(PROBES) ? path.substring(PROBES.length()) : "";
+            String name = path.startsWith(PROBE_PREFIX) ? path.substring(PROBE_PREFIX.length()) : "";
             return PROBE_NAMES.contains(name) ? name : "";
         }
 
         /** Whether the endpoint itself requires a token, which browsers do not add to cross-site requests. */
-        boolean authenticated() {
-            return path.startsWith(AUTHENTICATED);
+        boolean isTokenRequired() {
+            return path.startsWith(API_PREFIX);
         }
 
-        private boolean fromOtherSite() {
+        private boolean isCrossOrigin() {
             return origin.isEmpty()
                     ? isForm()
                     : !origin.equalsIgnoreCase("http://" + host) && !origin.equalsIgnoreCase("https://" + host);
@@ -68,9 +68,9 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
     }
 
     Verdict verdict(Request request) {
-        boolean openToOthers =
-                request.authenticated() || (metrics && request.path().equals(METRICS));
-        if (openToOthers && !request.loopback()) {
+        boolean allowsRemoteClients =
+                request.isTokenRequired() || (metrics && request.path().equals(METRICS));
+        if (allowsRemoteClients && !request.loopback()) {
             return Verdict.SERVE;
         }
         if (!request.loopback() && !network) {
@@ -79,7 +79,7 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
         if (!isKnownHost(request)) {
             return Verdict.UNKNOWN_HOST;
         }
-        return request.fromOtherSite() ? Verdict.OTHER_SITE : Verdict.SERVE;
+        return request.isCrossOrigin() ? Verdict.OTHER_SITE : Verdict.SERVE;
     }
 
     /** An IP address is safe to accept, because DNS rebinding needs a host name. */

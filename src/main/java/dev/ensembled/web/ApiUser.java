@@ -12,14 +12,14 @@ import java.util.Optional;
 /**
  * The authenticated client of one API request. Its permission is checked once per namespace, and cached.
  *
- * <p>Confined to one thread.
+ * <p>Not thread-safe.
  */
 final class ApiUser {
     private static final String SCHEME = "Bearer ";
     private static final int MAX_TOKEN_LENGTH = 8 * 1024;
 
     private final Logins.Reader reader;
-    private final Map<String, Boolean> readable = new HashMap<>();
+    private final Map<String, Boolean> permissionCache = new HashMap<>();
 
     private ApiUser(Logins.Reader reader) {
         this.reader = reader;
@@ -35,7 +35,7 @@ final class ApiUser {
     static ApiUser of(Logins logins, String authorization, boolean loopback) {
         Optional<Logins.Reader> reader = authorization == null
                 ? Optional.of(loopback).filter(Boolean::booleanValue).flatMap(ignored -> logins.onThisMachine())
-                : token(authorization).flatMap(token -> orUnavailable(() -> logins.reader(token)));
+                : parseBearerToken(authorization).flatMap(token -> runLookup(() -> logins.reader(token)));
         return new ApiUser(reader.orElseThrow(() -> failure(
                 Response.Status.UNAUTHORIZED,
                 authorization == null
@@ -43,24 +43,24 @@ final class ApiUser {
                         : "the token is not valid: check that it has not expired, and belongs to this cluster")));
     }
 
-    private static Optional<String> token(String authorization) {
-        boolean bearer = authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+    private static Optional<String> parseBearerToken(String authorization) {
+        boolean isBearer = authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
                 && authorization.length() <= MAX_TOKEN_LENGTH;
-        return bearer
+        return isBearer
                 ? Optional.of(authorization.substring(SCHEME.length()).strip()).filter(token -> !token.isEmpty())
                 : Optional.empty();
     }
 
     /** Whether the client may read the ensembles of a namespace. */
     boolean mayRead(String namespace) {
-        return readable.computeIfAbsent(namespace, name -> orUnavailable(() -> reader.mayRead(name)));
+        return permissionCache.computeIfAbsent(namespace, name -> runLookup(() -> reader.mayRead(name)));
     }
 
     private interface Lookup<T> {
         T run();
     }
 
-    private static <T> T orUnavailable(Lookup<T> lookup) {
+    private static <T> T runLookup(Lookup<T> lookup) {
         try {
             return lookup.run();
         } catch (TargetException e) {

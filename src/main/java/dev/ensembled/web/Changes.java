@@ -30,7 +30,7 @@ public class Changes implements Driver.Listener {
     private final RecentEvents events;
     private final AtomicLong counter = new AtomicLong(System.currentTimeMillis());
     private final Map<EnsembleId, PageContent> ensembles = new ConcurrentHashMap<>();
-    private final AtomicLong overview = new AtomicLong(counter.get());
+    private final AtomicLong overviewVersion = new AtomicLong(counter.get());
     private final Object sourcesLock = new Object();
     private List<GitState> states = List.of();
     private List<SourceView> shownSources = List.of();
@@ -64,38 +64,41 @@ public class Changes implements Driver.Listener {
 
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
-        PageContent now = new PageContent(
+        PageContent newContent = new PageContent(
                 EnsembleRow.of(id, latest),
                 latest.result().map(ReconcileCycle.Result::status),
                 latest.result().map(ReconcileCycle.Result::history),
                 latest.result().map(result -> result.ensemble().requests()),
                 events.of(id),
                 counter.incrementAndGet());
-        PageContent before = ensembles.get(id);
-        if (before != null && before.hasSameContent(now)) {
+        PageContent oldContent = ensembles.get(id);
+        if (oldContent != null && oldContent.hasSameContent(newContent)) {
             return;
         }
-        ensembles.put(id, now);
-        if (before == null || !before.row().equals(now.row()) || before.isRollingOut() || now.isRollingOut()) {
-            overview.set(now.version());
+        ensembles.put(id, newContent);
+        if (oldContent == null
+                || !oldContent.row().equals(newContent.row())
+                || oldContent.isRollingOut()
+                || newContent.isRollingOut()) {
+            overviewVersion.set(newContent.version());
         }
     }
 
     @Override
     public void gone(EnsembleId id) {
         if (ensembles.remove(id) != null) {
-            overview.set(counter.incrementAndGet());
+            overviewVersion.set(counter.incrementAndGet());
         }
     }
 
     /** The version of an ensemble's page; 0 if there is no such ensemble. */
-    long ofEnsemble(EnsembleId id) {
+    long ensembleVersion(EnsembleId id) {
         PageContent content = ensembles.get(id);
         return content == null ? 0 : content.version();
     }
 
     /** The version of the sources page, which changes with each fetch. */
-    long ofSources() {
+    long sourcesPageVersion() {
         synchronized (sourcesLock) {
             pollSources();
             return sourcesVersion;
@@ -103,32 +106,33 @@ public class Changes implements Driver.Listener {
     }
 
     /** The version of the overview, which does not show fetch times. */
-    long ofOverview() {
+    long overviewPageVersion() {
         synchronized (sourcesLock) {
             pollSources();
         }
-        return overview.get();
+        return overviewVersion.get();
     }
 
     /** Polls the sources, which publish no change events but replace their state as a whole. */
     private void pollSources() {
-        Map<String, GitState> now = sources.states();
-        List<GitState> current = List.copyOf(now.values());
-        if (isSame(current)) {
+        Map<String, GitState> sourceStates = sources.states();
+        List<GitState> currentStates = List.copyOf(sourceStates.values());
+        if (isUnchanged(currentStates)) {
             return;
         }
-        states = current;
+        states = currentStates;
         sourcesVersion = counter.incrementAndGet();
-        List<SourceView> shown =
-                SourceView.of(now).stream().map(SourceView::withoutTimes).toList();
-        if (!shown.equals(shownSources)) {
-            shownSources = shown;
-            overview.set(counter.incrementAndGet());
+        List<SourceView> views = SourceView.of(sourceStates).stream()
+                .map(SourceView::withoutTimes)
+                .toList();
+        if (!views.equals(shownSources)) {
+            shownSources = views;
+            overviewVersion.set(counter.incrementAndGet());
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // The records are large, so a new instance counts as a change
-    private boolean isSame(List<GitState> current) {
+    private boolean isUnchanged(List<GitState> current) {
         if (current.size() != states.size()) {
             return false;
         }

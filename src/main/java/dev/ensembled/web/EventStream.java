@@ -33,7 +33,7 @@ public class EventStream {
     private static final int POLLS_PER_HEARTBEAT = 8;
 
     private final Changes changes;
-    private final AtomicInteger clients = new AtomicInteger();
+    private final AtomicInteger clientCount = new AtomicInteger();
 
     EventStream(Changes changes) {
         this.changes = changes;
@@ -53,20 +53,20 @@ public class EventStream {
             @QueryParam("sources") boolean sources,
             @Context Sse sse,
             @Context RoutingContext connection) {
-        LongSupplier page = page(ensemble, sources);
-        if (clients.incrementAndGet() > MAX_CLIENTS) {
-            clients.decrementAndGet();
+        LongSupplier pageVersion = versionSupplier(ensemble, sources);
+        if (clientCount.incrementAndGet() > MAX_CLIENTS) {
+            clientCount.decrementAndGet();
             throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
         }
         // Runs however the connection closes, even before the first event
-        connection.addEndHandler(ended -> clients.decrementAndGet());
+        connection.addEndHandler(result -> clientCount.decrementAndGet());
         Throttle throttle = new Throttle();
         return Multi.createFrom()
                 .ticks()
                 .every(POLL_INTERVAL)
                 .onOverflow()
                 .drop()
-                .map(tick -> page.getAsLong())
+                .map(tick -> pageVersion.getAsLong())
                 .select()
                 .where(throttle::isDue)
                 .map(version -> sse.newEventBuilder()
@@ -75,25 +75,25 @@ public class EventStream {
                         .build());
     }
 
-    private LongSupplier page(String ensemble, boolean sources) {
+    private LongSupplier versionSupplier(String ensemble, boolean sources) {
         if (ensemble != null) {
             int slash = ensemble.indexOf('/');
             EnsembleId id = new EnsembleId(ensemble.substring(0, Math.max(0, slash)), ensemble.substring(slash + 1));
-            return () -> changes.ofEnsemble(id);
+            return () -> changes.ensembleVersion(id);
         }
-        return sources ? changes::ofSources : changes::ofOverview;
+        return sources ? changes::sourcesPageVersion : changes::overviewPageVersion;
     }
 
     /** Decides which polls produce an event. Each subscription has its own instance. */
     private static final class Throttle {
-        private long last = -1;
+        private long lastVersion = -1;
         private int pollsSinceEvent;
 
         boolean isDue(long version) {
             pollsSinceEvent++;
-            boolean due = version != last || pollsSinceEvent >= POLLS_PER_HEARTBEAT;
+            boolean due = version != lastVersion || pollsSinceEvent >= POLLS_PER_HEARTBEAT;
             if (due) {
-                last = version;
+                lastVersion = version;
                 pollsSinceEvent = 0;
             }
             return due;

@@ -18,7 +18,7 @@ public class FetchHint {
         this.hints = hints;
     }
 
-    /** Answers 202 if a fetch was requested, and 404 if there is no Git source. */
+    /** Responds with 202 if a fetch was requested, and 404 if there is no Git source. */
     @POST
     public Response fetch() {
         return hints.fetch()

@@ -48,8 +48,8 @@ public class HttpGuard {
 
     private void handle(RoutingContext context) {
         context.addHeadersEndHandler(
-                sent -> SecurityHeaders.set(context.response().headers()));
-        Access.Request request = request(context);
+                ignored -> SecurityHeaders.set(context.response().headers()));
+        Access.Request request = toAccessRequest(context);
         if (!request.path().equals(PLAN) && mayExceedBodyLimit(context.request())) {
             respond(
                     context,
@@ -78,7 +78,7 @@ public class HttpGuard {
         }
     }
 
-    private static Access.Request request(RoutingContext context) {
+    private static Access.Request toAccessRequest(RoutingContext context) {
         HttpServerRequest request = context.request();
         return new Access.Request(
                 isLoopback(request.localAddress()),

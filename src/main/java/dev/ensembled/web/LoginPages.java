@@ -52,17 +52,19 @@ public class LoginPages {
     /**
      * Returns the login form.
      *
-     * @param back the page to show after the login
+     * @param returnPath the page to show after the login
      * @param error the error that the OpenID provider returned; never displayed, because any link could set it
      */
     @GET
     @Path("login")
     public String form(
-            @Context HttpServerRequest request, @QueryParam("back") String back, @QueryParam("error") String error) {
-        return form(
+            @Context HttpServerRequest request,
+            @QueryParam("back") String returnPath,
+            @QueryParam("error") String error) {
+        return renderForm(
                 request,
                 "login",
-                page(back),
+                safeReturnPath(returnPath),
                 error == null ? "" : "The OpenID provider rejected the login: try again, or ask for access");
     }
 
@@ -74,34 +76,42 @@ public class LoginPages {
     @Path("login")
     @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
     public Response login(
-            @Context HttpServerRequest request, @FormParam("token") String token, @FormParam("back") String back) {
-        return begin(request, token, "login", back, () -> seeOther(page(back).isEmpty() ? "./" : page(back)));
+            @Context HttpServerRequest request,
+            @FormParam("token") String token,
+            @FormParam("back") String returnPath) {
+        return startSession(
+                request,
+                token,
+                "login",
+                returnPath,
+                () -> seeOther(safeReturnPath(returnPath).isEmpty() ? "./" : safeReturnPath(returnPath)));
     }
 
     /**
      * Starts a session for the owner of a token.
      *
      * @param path the path of this login, where the form is shown again if the token is rejected
-     * @param next builds the response after a successful login
+     * @param successResponse builds the response after a successful login
      */
-    Response begin(
+    Response startSession(
             HttpServerRequest request,
             String token,
             String path,
-            String back,
-            Supplier<Response.ResponseBuilder> next) {
+            String returnPath,
+            Supplier<Response.ResponseBuilder> successResponse) {
         try {
             if (!isSecureConnection(request)) {
                 throw new TargetException("Not accepted without TLS: the token was sent unencrypted. Revoke it", null);
             }
             LoginSession session = visitors.login(request, token);
-            visitors.of(request).ifPresent(visitors::logout);
-            return next.get()
+            visitors.findSession(request).ifPresent(visitors::logout);
+            return successResponse
+                    .get()
                     .cookie(Visitors.cookie(request, Optional.of(session)))
                     .build();
         } catch (TargetException e) {
             return Response.status(Response.Status.FORBIDDEN)
-                    .entity(form(request, path, page(back), SafeText.of(e.getMessage())))
+                    .entity(renderForm(request, path, safeReturnPath(returnPath), SafeText.of(e.getMessage())))
                     .build();
         }
     }
@@ -111,13 +121,13 @@ public class LoginPages {
     @Path("logout")
     @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
     public Response logout(@Context HttpServerRequest request, @FormParam("form") String formToken) {
-        visitors.of(request).filter(session -> session.sent(formToken)).ifPresent(visitors::logout);
+        visitors.findSession(request).filter(session -> session.sent(formToken)).ifPresent(visitors::logout);
         return seeOther("./").cookie(Visitors.cookie(request, Optional.empty())).build();
     }
 
-    private String form(HttpServerRequest request, String path, String back, String problem) {
-        return frame.around(login, path, "", visitors.of(request), clock.instant())
-                .data("back", back)
+    private String renderForm(HttpServerRequest request, String path, String returnPath, String problem) {
+        return frame.withLayout(login, path, "", visitors.findSession(request), clock.instant())
+                .data("back", returnPath)
                 .data("problem", problem)
                 .data("oidc", oidc)
                 .data("encrypted", isSecureConnection(request))
@@ -131,8 +141,8 @@ public class LoginPages {
     }
 
     /** Returns the target only if it is a page of this server, to prevent open redirects. */
-    static String page(String back) {
-        return back != null && PAGE.matcher(back).matches() ? back : "";
+    static String safeReturnPath(String returnPath) {
+        return returnPath != null && PAGE.matcher(returnPath).matches() ? returnPath : "";
     }
 
     /** Browsers send Sec-Fetch-Site only over TLS or to localhost, whatever proxies are in between. */

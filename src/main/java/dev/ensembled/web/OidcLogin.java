@@ -24,30 +24,30 @@ public class OidcLogin {
 
     private final LoginPages pages;
     private final OidcSession provider;
-    private final Template loggedIn;
+    private final Template loggedInPage;
 
-    OidcLogin(LoginPages pages, OidcSession provider, @Location("logged-in.html") Template loggedIn) {
+    OidcLogin(LoginPages pages, OidcSession provider, @Location("logged-in.html") Template loggedInPage) {
         this.pages = pages;
         this.provider = provider;
-        this.loggedIn = loggedIn;
+        this.loggedInPage = loggedInPage;
     }
 
     /**
      * Starts a session.
      *
-     * @param back the page to show after the login
+     * @param returnPath the page to show after the login
      */
     @GET
     @Authenticated
-    public Response login(@Context HttpServerRequest request, @QueryParam("back") String back) {
+    public Response login(@Context HttpServerRequest request, @QueryParam("back") String returnPath) {
         String idToken = provider.getIdToken().getRawToken();
         // Our session keeps the token in memory, so remove the browser's copy
         provider.logout().await().indefinitely();
-        String next = PageFrame.root(PATH) + LoginPages.page(back);
+        String redirectUrl = PageFrame.root(PATH) + LoginPages.safeReturnPath(returnPath);
         // Browsers omit SameSite=Strict cookies in redirects that began on another site, so forward from a page of our
         // own
-        return pages.begin(request, idToken, PATH, back, () -> Response.ok(
-                        loggedIn.data("next", next).render())
-                .header("Refresh", "0; url=" + next));
+        return pages.startSession(request, idToken, PATH, returnPath, () -> Response.ok(
+                        loggedInPage.data("next", redirectUrl).render())
+                .header("Refresh", "0; url=" + redirectUrl));
     }
 }

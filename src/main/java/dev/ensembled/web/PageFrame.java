@@ -25,7 +25,7 @@ public class PageFrame {
      * @param path the path of the page, without a leading slash
      * @param events the URL of the event stream, relative to the overview; empty if the page never changes
      */
-    TemplateInstance around(
+    TemplateInstance withLayout(
             Template template, String path, String events, Optional<LoginSession> session, Instant now) {
         return template.data("root", root(path))
                 .data("path", path)
@@ -47,6 +47,7 @@ public class PageFrame {
      * The relative URL from a page to the overview. Links are relative because a proxy may add a prefix to all paths.
      */
     static String root(String path) {
-        return "../".repeat((int) path.chars().filter(each -> each == '/').count());
+        return "../"
+                .repeat((int) path.chars().filter(character -> character == '/').count());
     }
 }

@@ -48,7 +48,7 @@ public class Pages {
     private final Template overview;
     private final Template ensemble;
     private final Template sourcesPage;
-    private final Template missing;
+    private final Template notFoundPage;
     private final Clock clock = Clock.systemUTC();
 
     Pages(
@@ -62,7 +62,7 @@ public class Pages {
             @Location("overview.html") Template overview,
             @Location("ensemble.html") Template ensemble,
             @Location("sources.html") Template sourcesPage,
-            @Location("missing.html") Template missing) {
+            @Location("missing.html") Template notFoundPage) {
         this.settings = settings;
         this.daemon = daemon;
         this.driver = driver;
@@ -73,7 +73,7 @@ public class Pages {
         this.overview = overview;
         this.ensemble = ensemble;
         this.sourcesPage = sourcesPage;
-        this.missing = missing;
+        this.notFoundPage = notFoundPage;
     }
 
     /** Returns the overview: the active rollouts, and the ensembles that match the filter. */
@@ -88,24 +88,26 @@ public class Pages {
         List<EnsembleRow> rows = latest.entrySet().stream()
                 .map(entry -> EnsembleRow.of(entry.getKey(), entry.getValue()))
                 .toList();
-        List<EnsembleView> rolls = latest.entrySet().stream()
+        List<EnsembleView> rollouts = latest.entrySet().stream()
                 .flatMap(entry -> EnsembleView.roll(entry.getKey(), entry.getValue(), commandOptions(), now).stream())
                 .limit(Overview.MAX_ROLLOUTS)
                 .toList();
-        Overview shown =
-                Overview.of(Overview.Query.of(text, state, page), rows, rolls, SourceView.of(sources.states()));
-        return frame.around(overview, "", "events", visitors.of(request), now)
-                .data("page", shown)
+        Overview model =
+                Overview.of(Overview.Query.of(text, state, page), rows, rollouts, SourceView.of(sources.states()));
+        return frame.withLayout(overview, "", "events", visitors.findSession(request), now)
+                .data("page", model)
                 .data("troubles", problems())
                 .render();
     }
 
     /** Returns the reasons why the daemon is inactive, entirely or in some namespaces. */
     private List<String> problems() {
-        Stream<String> forbidden = daemon.refusedNamespaces().entrySet().stream()
+        Stream<String> namespaceProblems = daemon.refusedNamespaces().entrySet().stream()
                 .map(entry -> "Nothing is done in namespace " + entry.getKey() + ", which the daemon may not read: "
                         + entry.getValue());
-        return Stream.concat(daemon.problem().map(reason -> "The daemon is not ready: " + reason).stream(), forbidden)
+        return Stream.concat(
+                        daemon.problem().map(reason -> "The daemon is not ready: " + reason).stream(),
+                        namespaceProblems)
                 .map(SafeText::of)
                 .toList();
     }
@@ -119,16 +121,16 @@ public class Pages {
             @PathParam("name") String name) {
         Instant now = clock.instant();
         EnsembleId id = new EnsembleId(namespace, name);
-        Optional<LoginSession> session = visitors.of(request);
+        Optional<LoginSession> session = visitors.findSession(request);
         ReconcileResult latest = driver.latestResults().get(id);
         if (latest == null) {
             return Response.status(Response.Status.NOT_FOUND)
-                    .entity(frame.around(missing, path(id), "", session, now)
+                    .entity(frame.withLayout(notFoundPage, path(id), "", session, now)
                             .data("id", SafeText.of(id.toString()))
                             .render())
                     .build();
         }
-        return Response.ok(frame.around(ensemble, path(id), "events?ensemble=" + id, session, now)
+        return Response.ok(frame.withLayout(ensemble, path(id), "events?ensemble=" + id, session, now)
                         .data("page", EnsembleView.of(id, latest, commandOptions(), now))
                         .data("published", EventRow.of(events.of(id)))
                         .data("eventsCommand", eventsCommand(id))
@@ -176,7 +178,8 @@ public class Pages {
     @GET
     @Path("sources")
     public String sources(@Context HttpServerRequest request) {
-        return frame.around(sourcesPage, "sources", "events?sources=true", visitors.of(request), clock.instant())
+        return frame.withLayout(
+                        sourcesPage, "sources", "events?sources=true", visitors.findSession(request), clock.instant())
                 .data("page", SourceView.of(sources.states()))
                 .render();
     }

@@ -32,8 +32,8 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Computes the plan for files that are not pushed yet. It changes nothing, and requires permission to read the
- * ensembles.
+ * Computes the plan for files that have not been pushed yet. The endpoint is read-only, and requires permission to read
+ * the ensembles.
  */
 @Path("/api/v1/plan")
 public class PlanResource {
@@ -81,8 +81,8 @@ public class PlanResource {
                     Status.TOO_MANY_REQUESTS, "too many plans are in progress: try again in a few seconds");
         }
         try {
-            PlanRequest request = parsed(body);
-            keepOpenUntilAnswered(context);
+            PlanRequest request = parseRequest(body);
+            suspendIdleTimeout(context);
             return planner.plan(request, user::mayRead);
         } catch (Planner.RequestTooLargeException e) {
             throw ApiUser.failure(Status.REQUEST_ENTITY_TOO_LARGE, e.getMessage());
@@ -99,7 +99,7 @@ public class PlanResource {
      * Exempts a connection from {@code quarkus.http.idle-timeout}, which is meant for slow clients. Vert.x has no
      * per-request setting, and sending keep-alive bytes would commit the response status before it is known.
      */
-    private static void keepOpenUntilAnswered(RoutingContext context) {
+    private static void suspendIdleTimeout(RoutingContext context) {
         ChannelHandlerContext connection = ((ConnectionBase) context.request().connection()).channelHandlerContext();
         ChannelHandler exemption = new ChannelInboundHandlerAdapter() {
             @Override
@@ -115,14 +115,14 @@ public class PlanResource {
         } catch (NoSuchElementException e) {
             throw ApiUser.failure(Status.BAD_REQUEST, "the client has closed the connection");
         }
-        context.addEndHandler(ended -> {
+        context.addEndHandler(result -> {
             if (pipeline.context(exemption) != null) {
                 pipeline.remove(exemption);
             }
         });
     }
 
-    static PlanRequest parsed(InputStream body) {
+    static PlanRequest parseRequest(InputStream body) {
         try {
             PlanRequest request = JSON.readValue(body, PlanRequest.class);
             if (request == null) {

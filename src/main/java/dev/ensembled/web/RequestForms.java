@@ -36,13 +36,13 @@ import java.util.Optional;
 public class RequestForms {
     private final Visitors visitors;
     private final PageFrame frame;
-    private final Template refused;
+    private final Template errorPage;
     private final Clock clock = Clock.systemUTC();
 
-    RequestForms(Visitors visitors, PageFrame frame, @Location("refused.html") Template refused) {
+    RequestForms(Visitors visitors, PageFrame frame, @Location("refused.html") Template errorPage) {
         this.visitors = visitors;
         this.frame = frame;
-        this.refused = refused;
+        this.errorPage = errorPage;
     }
 
     /** The fields of a form. */
@@ -83,16 +83,16 @@ public class RequestForms {
             @PathParam("name") String name,
             @BeanParam Form form) {
         EnsembleId id = new EnsembleId(namespace, name);
-        Optional<LoginSession> session = visitors.of(request);
+        Optional<LoginSession> session = visitors.findSession(request);
         try {
             LoginSession visitor = session.orElseThrow(() ->
                     new FormRejectedException(Status.UNAUTHORIZED, "You are not logged in any more: log in again"));
             visitor.done(id, submit(visitor, id, form), clock.instant());
             return LoginPages.seeOther(name).build();
         } catch (FormRejectedException e) {
-            return refused(id, session, e.status, e.getMessage());
+            return errorResponse(id, session, e.status, e.getMessage());
         } catch (TargetException e) {
-            return refused(id, session, Status.CONFLICT, e.getMessage());
+            return errorResponse(id, session, Status.CONFLICT, e.getMessage());
         }
     }
 
@@ -112,21 +112,21 @@ public class RequestForms {
         }
         Ensembles ensembles = visitor.person().ensembles(id.namespace());
         EnsembleResource current = ensembles.get(id.name());
-        String about = action.about(current);
-        if (!about.equals(Objects.requireNonNullElse(form.about, ""))) {
+        String currentState = action.about(current);
+        if (!currentState.equals(Objects.requireNonNullElse(form.about, ""))) {
             throw new FormRejectedException(
                     Status.CONFLICT,
                     "It has changed since you saw it: the request was about " + form.about
-                            + ", and now it would be about " + about + ". Look at the ensemble again");
+                            + ", and now it would be about " + currentState + ". Look at the ensemble again");
         }
         return action.request(
                 new RolloutRequests(ensembles, clock), current, Objects.requireNonNullElse(form.reason, ""));
     }
 
-    private Response refused(EnsembleId id, Optional<LoginSession> session, Status status, String reason) {
+    private Response errorResponse(EnsembleId id, Optional<LoginSession> session, Status status, String reason) {
         Instant now = clock.instant();
         return Response.status(status)
-                .entity(frame.around(refused, "ensembles/" + id, "", session, now)
+                .entity(frame.withLayout(errorPage, "ensembles/" + id, "", session, now)
                         .data("id", SafeText.of(id.toString()))
                         .data("why", SafeText.of(reason))
                         .render())

@@ -57,7 +57,7 @@ public class RestoreResource {
                     Status.SERVICE_UNAVAILABLE, "the configuration of the daemon is invalid: see its readiness");
         }
         ApiUser.of(logins, authorization, HttpGuard.isLoopback(request.localAddress()));
-        SubtreeRequest subtree = parsed(body);
+        SubtreeRequest subtree = parseRequest(body);
         try {
             if (!restores.isPermitted(subtree)) {
                 throw ApiUser.failure(
@@ -78,7 +78,7 @@ public class RestoreResource {
         };
     }
 
-    private static SubtreeRequest parsed(InputStream body) {
+    private static SubtreeRequest parseRequest(InputStream body) {
         try {
             SubtreeRequest request = JSON.readValue(body, SubtreeRequest.class);
             if (request == null) {

@@ -22,14 +22,14 @@ import java.util.Optional;
 @ApplicationScoped
 public class Visitors {
     /** The login rate limit for each client address. All users of a port-forward share one address. */
-    private static final Rate ATTEMPTS = new Rate(10, Duration.ofSeconds(10));
+    private static final Rate LOGIN_RATE = new Rate(10, Duration.ofSeconds(10));
 
     private static final int MAX_TOKEN_LENGTH = 12 * 1024;
     private static final long SWEEP_INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private final Logins logins;
     private final Sessions sessions = new Sessions(Clock.systemUTC());
-    private final RateLimiter attempts = new RateLimiter(ATTEMPTS, System::nanoTime);
+    private final RateLimiter loginLimiter = new RateLimiter(LOGIN_RATE, System::nanoTime);
 
     Visitors(Logins logins) {
         this.logins = logins;
@@ -40,7 +40,7 @@ public class Visitors {
     }
 
     /** Returns the session of the browser that sent a request. */
-    Optional<LoginSession> of(HttpServerRequest request) {
+    Optional<LoginSession> findSession(HttpServerRequest request) {
         // Automatic page refreshes send "empty", and must not keep an idle user's session alive
         boolean userInitiated = !"empty".equals(request.getHeader("Sec-Fetch-Dest"));
         return Optional.ofNullable(request.getCookie(cookieName(request)))
@@ -54,14 +54,14 @@ public class Visitors {
      * @throws TargetException if the token is invalid, or cannot be checked now
      */
     LoginSession login(HttpServerRequest request, String token) {
-        Duration wait = attempts.take(request.remoteAddress().hostAddress());
-        if (!wait.isZero()) {
-            throw new TargetException("Too many attempts: try again in " + (wait.toSeconds() + 1) + " s", null);
+        Duration delay = loginLimiter.take(request.remoteAddress().hostAddress());
+        if (!delay.isZero()) {
+            throw new TargetException("Too many attempts: try again in " + (delay.toSeconds() + 1) + " s", null);
         }
         return Optional.ofNullable(token)
                 .map(String::strip)
                 .filter(text -> !text.isEmpty() && text.length() <= MAX_TOKEN_LENGTH)
-                .filter(text -> text.chars().allMatch(each -> each > ' ' && each < 0x7f))
+                .filter(text -> text.chars().allMatch(character -> character > ' ' && character < 0x7f))
                 .flatMap(logins::login)
                 .map(sessions::begin)
                 .orElseThrow(() -> new TargetException(

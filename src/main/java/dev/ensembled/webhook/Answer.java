@@ -26,7 +26,7 @@ record Answer(int status, String body, Duration retryAfter) {
     static final Answer TOO_LARGE = of(413, "error", "the body is too large");
     static final Answer FAILED = of(500, "error", "internal error; see the log of the daemon");
     static final Answer OVERLOADED =
-            of(503, "error", "too many requests are being received").after(OVERLOAD_RETRY_DELAY);
+            of(503, "error", "too many requests are being received").withRetryAfter(OVERLOAD_RETRY_DELAY);
     static final Answer NO_SECRET = of(
             403,
             "error",
@@ -37,8 +37,8 @@ record Answer(int status, String body, Duration retryAfter) {
         return of(401, "error", reason);
     }
 
-    static Answer tooMany(Duration wait) {
-        return of(429, "error", "too many requests").after(wait);
+    static Answer tooManyRequests(Duration delay) {
+        return of(429, "error", "too many requests").withRetryAfter(delay);
     }
 
     private static Answer of(int status, String key, String text) {
@@ -49,12 +49,12 @@ record Answer(int status, String body, Duration retryAfter) {
         }
     }
 
-    private Answer after(Duration wait) {
-        return new Answer(status, body, wait);
+    private Answer withRetryAfter(Duration delay) {
+        return new Answer(status, body, delay);
     }
 
     /** Whether the delivery was verified. */
-    boolean accepts() {
+    boolean isSuccessful() {
         return status / 100 == 2;
     }
 

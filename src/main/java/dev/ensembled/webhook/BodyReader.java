@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 final class BodyReader {
     /** Counts the bytes of all bodies in flight. */
     static final class Memory {
-        private final AtomicInteger used = new AtomicInteger();
+        private final AtomicInteger usedBytes = new AtomicInteger();
     }
 
     private final Limits limits;
@@ -65,10 +65,10 @@ final class BodyReader {
             return;
         }
         bufferedBytes += chunk.length();
-        boolean full = memory.used.addAndGet(chunk.length()) > limits.buffered();
-        if (bufferedBytes > limits.body() || full) {
+        boolean memoryExhausted = memory.usedBytes.addAndGet(chunk.length()) > limits.buffered();
+        if (bufferedBytes > limits.body() || memoryExhausted) {
             release();
-            onRejected.accept(full ? Answer.OVERLOADED : Answer.TOO_LARGE);
+            onRejected.accept(memoryExhausted ? Answer.OVERLOADED : Answer.TOO_LARGE);
         } else {
             body.appendBuffer(chunk);
         }
@@ -85,7 +85,7 @@ final class BodyReader {
     private void release() {
         if (!finished) {
             finished = true;
-            memory.used.addAndGet(-bufferedBytes);
+            memory.usedBytes.addAndGet(-bufferedBytes);
             body = Buffer.buffer();
         }
     }

@@ -22,7 +22,7 @@ final class DeliveryHandler {
 
     private final Clock clock;
     private final RateLimiter limiter;
-    private final Map<String, String> problems = new ConcurrentHashMap<>();
+    private final Map<String, String> lastProblems = new ConcurrentHashMap<>();
 
     DeliveryHandler(Limits limits, Clock clock) {
         this.clock = clock;
@@ -34,13 +34,13 @@ final class DeliveryHandler {
         if (secrets.isEmpty()) {
             return Answer.NO_SECRET;
         }
-        Verification verified = Verification.of(delivery, secrets.get(), clock.instant());
-        if (verified.provider().isEmpty()) {
+        Verification verification = Verification.of(delivery, secrets.get(), clock.instant());
+        if (verification.provider().isEmpty()) {
             LogEntry.of("webhook refused")
                     .with(LogKey.SOURCE, name)
-                    .with(LogKey.REASON, verified.refusal())
+                    .with(LogKey.REASON, verification.refusal())
                     .debug(LOG);
-            return Answer.unauthorized(verified.refusal());
+            return Answer.unauthorized(verification.refusal());
         }
         // Only verified deliveries count, so other senders cannot exhaust the limit. The response is still a success,
         // because GitLab disables a webhook that fails four times in a row.
@@ -51,17 +51,17 @@ final class DeliveryHandler {
                     .debug(LOG);
             return Answer.TOO_OFTEN;
         }
-        return dispatch(name, source, verified.provider().get(), delivery);
+        return dispatch(name, source, verification.provider().get(), delivery);
     }
 
     private static Answer dispatch(String name, HookedSource source, Provider provider, Delivery delivery) {
-        DeliveryKind hint = DeliveryKind.of(provider, delivery, source.follows());
+        DeliveryKind kind = DeliveryKind.of(provider, delivery, source.follows());
         LogEntry.of("webhook received")
                 .with(LogKey.SOURCE, name)
                 .with(LogKey.PROVIDER, provider)
-                .with(LogKey.HINT, hint)
+                .with(LogKey.HINT, kind)
                 .info(LOG);
-        return switch (hint) {
+        return switch (kind) {
             case FETCH -> {
                 source.fetch().run();
                 yield Answer.REQUESTED;
@@ -81,7 +81,7 @@ final class DeliveryHandler {
             if (text.isPresent()) {
                 List<Secret> secrets = Secret.parse(text.get());
                 text.get().lines().map(String::strip).forEach(line -> Redaction.learn("webhook", line));
-                problems.remove(name);
+                lastProblems.remove(name);
                 return Optional.of(secrets);
             }
             problem = source.secret().path() + " does not exist";
@@ -90,7 +90,7 @@ final class DeliveryHandler {
         } catch (IllegalArgumentException e) {
             problem = source.secret().path() + " has no valid secret: " + e.getMessage();
         }
-        if (!problem.equals(problems.put(name, problem))) {
+        if (!problem.equals(lastProblems.put(name, problem))) {
             LogEntry.of("webhooks are refused")
                     .with(LogKey.SOURCE, name)
                     .with(LogKey.REASON, problem)

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The action that a verified delivery asks for. The body has no influence beyond this choice. */
+/** The action that a verified delivery requests. The body is used only to select this action. */
 enum DeliveryKind {
     FETCH,
     /** A pull request was opened, changed, or added to a merge queue. */
@@ -24,23 +24,23 @@ enum DeliveryKind {
     /**
      * Classifies a delivery. A push triggers a fetch unless the body clearly shows that no followed ref changed.
      *
-     * @param follows tests whether the source follows a ref, such as {@code refs/heads/main}
+     * @param isFollowed tests whether the source follows a ref, such as {@code refs/heads/main}
      */
-    static DeliveryKind of(Provider provider, Delivery delivery, Predicate<String> follows) {
+    static DeliveryKind of(Provider provider, Delivery delivery, Predicate<String> isFollowed) {
         return switch (provider.event(delivery)) {
             case PING -> PING;
             case PULL_REQUEST -> PLAN_PULL_REQUESTS;
             case OTHER -> OTHER_EVENT;
-            case PUSH -> ofPush(Payload.read(delivery.body()), follows);
+            case PUSH -> classifyPush(Payload.read(delivery.body()), isFollowed);
         };
     }
 
-    private static DeliveryKind ofPush(Payload payload, Predicate<String> follows) {
+    private static DeliveryKind classifyPush(Payload payload, Predicate<String> isFollowed) {
         if (payload.eventName() != null && !GITLAB_PUSHES.contains(payload.eventName())) {
             return OTHER_EVENT;
         }
         Optional<Set<String>> refs = payload.refs();
-        if (refs.isEmpty() || refs.get().stream().anyMatch(follows)) {
+        if (refs.isEmpty() || refs.get().stream().anyMatch(isFollowed)) {
             return FETCH;
         }
         return refs.get().stream().anyMatch(ref -> ref.startsWith(MERGE_QUEUE)) ? PLAN_PULL_REQUESTS : OTHER_REF;

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param changes sent by Bitbucket Data Center
  */
 record Payload(String ref, @JsonProperty("event_name") String eventName, Push push, List<Change> changes) {
-    /** Nothing is known about the push. */
+    /** A payload that provides no information about the push. */
     static final Payload UNKNOWN = new Payload(null, null, null, null);
 
     private static final int MAX_DEPTH = 64;
@@ -85,12 +85,12 @@ record Payload(String ref, @JsonProperty("event_name") String eventName, Push pu
             return Optional.of(Set.of(ref));
         }
         if (push != null && push.changes() != null) {
-            return complete(push.changes().stream()
+            return collectIfAllKnown(push.changes().stream()
                     .map(change -> change == null ? Optional.<String>empty() : change.ref())
                     .toList());
         }
         if (changes != null) {
-            return complete(changes.stream()
+            return collectIfAllKnown(changes.stream()
                     .map(change -> Optional.ofNullable(change).map(Change::refId))
                     .toList());
         }
@@ -98,12 +98,12 @@ record Payload(String ref, @JsonProperty("event_name") String eventName, Push pu
     }
 
     /** Returns the changed refs if all of them are known. */
-    private static Optional<Set<String>> complete(List<Optional<String>> refs) {
+    private static Optional<Set<String>> collectIfAllKnown(List<Optional<String>> refs) {
         if (refs.isEmpty() || refs.stream().anyMatch(Optional::isEmpty)) {
             return Optional.empty();
         }
-        Set<String> all = new HashSet<>();
-        refs.forEach(change -> change.ifPresent(all::add));
-        return Optional.of(all);
+        Set<String> refNames = new HashSet<>();
+        refs.forEach(change -> change.ifPresent(refNames::add));
+        return Optional.of(refNames);
     }
 }

@@ -32,7 +32,7 @@ enum Provider {
         OTHER;
 
         /** Event names do not collide across providers. An unnamed event may be a push. */
-        private static Event named(String name) {
+        private static Event fromName(String name) {
             return switch (name) {
                 case "", "push" -> PUSH;
                 // GitLab; for a system hook, the event type is in the body
@@ -79,6 +79,6 @@ enum Provider {
     }
 
     Event event(Delivery delivery) {
-        return Event.named(delivery.value(eventHeader).orElse(""));
+        return Event.fromName(delivery.value(eventHeader).orElse(""));
     }
 }

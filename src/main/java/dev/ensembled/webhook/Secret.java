@@ -13,7 +13,8 @@ import javax.crypto.spec.SecretKeySpec;
 /** The secret shared with the Git provider. It is never displayed, and all comparisons take constant time. */
 final class Secret {
     /**
-     * A shorter secret could be brute-forced from one recorded delivery. In characters, or bytes for a signing token.
+     * The minimum length, in characters (or bytes for a signing token). A shorter secret could be brute-forced from one
+     * recorded delivery.
      */
     static final int MIN_LENGTH = 16;
 
@@ -57,18 +58,18 @@ final class Secret {
         }
     }
 
-    /** Whether {@code other} equals this secret. Digests are compared, so timing does not reveal the length either. */
-    boolean isText(String other) {
-        return MessageDigest.isEqual(hmac(text, text), hmac(text, other.getBytes(StandardCharsets.UTF_8)));
+    /** Whether {@code candidate} equals this secret. Digests are compared, so timing does not reveal the length either. */
+    boolean matchesText(String candidate) {
+        return MessageDigest.isEqual(hmac(text, text), hmac(text, candidate.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Whether {@code signature} is the HMAC-SHA256 of the concatenated parts, keyed with this secret. */
-    boolean signed(byte[] signature, byte[]... parts) {
+    boolean isValidSignature(byte[] signature, byte[]... parts) {
         return MessageDigest.isEqual(hmac(text, parts), signature);
     }
 
-    /** Like {@link #signed}, with the key in a signing token ({@code whsec_} and base64); false for other secrets. */
-    boolean signedByToken(byte[] signature, byte[]... parts) {
+    /** Like {@link #isValidSignature}, with the key in a signing token ({@code whsec_} and base64); false for other secrets. */
+    boolean isValidTokenSignature(byte[] signature, byte[]... parts) {
         return tokenKey()
                 .filter(key -> MessageDigest.isEqual(hmac(key, parts), signature))
                 .isPresent();
@@ -79,7 +80,7 @@ final class Secret {
         if (!token.startsWith(SIGNING_TOKEN)) {
             return Optional.empty();
         }
-        return Base64Text.decoded(token.substring(SIGNING_TOKEN.length())).filter(key -> key.length >= MIN_LENGTH);
+        return Base64Text.decode(token.substring(SIGNING_TOKEN.length())).filter(key -> key.length >= MIN_LENGTH);
     }
 
     private static byte[] hmac(byte[] key, byte[]... parts) {
@@ -104,7 +105,7 @@ final class Secret {
     static final class Base64Text {
         private Base64Text() {}
 
-        static Optional<byte[]> decoded(String text) {
+        static Optional<byte[]> decode(String text) {
             try {
                 return Optional.of(Base64.getDecoder().decode(text));
             } catch (IllegalArgumentException e) {

@@ -12,22 +12,24 @@ enum SignatureForm {
      */
     SHA256 {
         @Override
-        boolean proves(String value, Secret secret, Delivery delivery) {
-            return value.startsWith(ALGORITHM) && HEX.proves(value.substring(ALGORITHM.length()), secret, delivery);
+        boolean verify(String value, Secret secret, Delivery delivery) {
+            return value.startsWith(ALGORITHM) && HEX.verify(value.substring(ALGORITHM.length()), secret, delivery);
         }
     },
     /** The HMAC-SHA256 of the body in hexadecimal. */
     HEX {
         @Override
-        boolean proves(String value, Secret secret, Delivery delivery) {
-            return hex(value).filter(mac -> secret.signed(mac, delivery.body())).isPresent();
+        boolean verify(String value, Secret secret, Delivery delivery) {
+            return parseHex(value)
+                    .filter(mac -> secret.isValidSignature(mac, delivery.body()))
+                    .isPresent();
         }
     },
     /** The secret itself, independent of the body. */
     TOKEN {
         @Override
-        boolean proves(String value, Secret secret, Delivery delivery) {
-            return secret.isText(value);
+        boolean verify(String value, Secret secret, Delivery delivery) {
+            return secret.matchesText(value);
         }
     },
     /**
@@ -36,14 +38,14 @@ enum SignatureForm {
      */
     STANDARD {
         @Override
-        boolean proves(String value, Secret secret, Delivery delivery) {
-            byte[] signedHead = (delivery.value(ID).orElse("") + "."
+        boolean verify(String value, Secret secret, Delivery delivery) {
+            byte[] signedPrefix = (delivery.value(ID).orElse("") + "."
                             + delivery.value(TIMESTAMP).orElse("") + ".")
                     .getBytes(StandardCharsets.UTF_8);
             return Arrays.stream(value.split(" ", MAX_SIGNATURES))
                     .filter(signature -> signature.startsWith(VERSION))
-                    .flatMap(signature -> Secret.Base64Text.decoded(signature.substring(VERSION.length())).stream())
-                    .anyMatch(mac -> secret.signedByToken(mac, signedHead, delivery.body()));
+                    .flatMap(signature -> Secret.Base64Text.decode(signature.substring(VERSION.length())).stream())
+                    .anyMatch(mac -> secret.isValidTokenSignature(mac, signedPrefix, delivery.body()));
         }
     };
 
@@ -58,9 +60,9 @@ enum SignatureForm {
     private static final int MAX_SIGNATURES = 8;
 
     /** Whether the header value proves knowledge of the secret. */
-    abstract boolean proves(String value, Secret secret, Delivery delivery);
+    abstract boolean verify(String value, Secret secret, Delivery delivery);
 
-    private static Optional<byte[]> hex(String text) {
+    private static Optional<byte[]> parseHex(String text) {
         if (text.length() != HEX_LENGTH) {
             return Optional.empty();
         }

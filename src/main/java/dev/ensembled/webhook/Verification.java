@@ -26,11 +26,11 @@ record Verification(Optional<Provider> provider, String refusal) {
         if (signatures.size() > 1) {
             return rejected("the signature header was sent more than once");
         }
-        int proofs = 0;
+        int matchCount = 0;
         for (Secret secret : secrets) {
-            proofs += provider.get().form().proves(signatures.get(0), secret, delivery) ? 1 : 0;
+            matchCount += provider.get().form().verify(signatures.get(0), secret, delivery) ? 1 : 0;
         }
-        if (proofs == 0) {
+        if (matchCount == 0) {
             return rejected(
                     "the signature does not match: compare the secret at the sender with the file webhook-secret");
         }

@@ -40,7 +40,7 @@ public class WebhookEndpoint implements AutoCloseable {
         if (settings.webhook().port().isEmpty()) {
             return;
         }
-        listener = new WebhookListener(vertx, this::source, Limits.DEFAULT, Clock.systemUTC());
+        listener = new WebhookListener(vertx, this::findSource, Limits.DEFAULT, Clock.systemUTC());
         int port = listener.listen(settings.webhook().port().getAsInt());
         LogEntry.of("webhooks are received")
                 .with(LogKey.PORT, port)
@@ -48,7 +48,7 @@ public class WebhookEndpoint implements AutoCloseable {
                 .info(LOG);
     }
 
-    private Optional<HookedSource> source(String name) {
+    private Optional<HookedSource> findSource(String name) {
         return sources.credentials(name)
                 .map(directory -> new HookedSource(
                         new MountedFile("webhook secret", directory.resolve("webhook-secret")),

@@ -45,7 +45,7 @@ final class WebhookListener implements AutoCloseable {
     private final Function<String, Optional<HookedSource>> sources;
     private final Limits limits;
     private final DeliveryHandler handler;
-    private final RateLimiter clients;
+    private final RateLimiter clientLimiter;
     private final BodyReader.Memory memory = new BodyReader.Memory();
     private final AtomicInteger connections = new AtomicInteger();
     private final HttpServer server;
@@ -60,7 +60,7 @@ final class WebhookListener implements AutoCloseable {
         this.sources = sources;
         this.limits = limits;
         this.handler = new DeliveryHandler(limits, clock);
-        this.clients = new RateLimiter(limits.client(), System::nanoTime);
+        this.clientLimiter = new RateLimiter(limits.client(), System::nanoTime);
         this.server = vertx.createHttpServer(new HttpServerOptions()
                         .setHttp2ClearTextEnabled(false)
                         .setMaxInitialLineLength(MAX_REQUEST_LINE)
@@ -98,8 +98,8 @@ final class WebhookListener implements AutoCloseable {
             connection.close();
             return;
         }
-        long timer = vertx.setTimer(limits.deadline().toMillis(), late -> connection.close());
-        connection.closeHandler(closed -> {
+        long timer = vertx.setTimer(limits.deadline().toMillis(), timerId -> connection.close());
+        connection.closeHandler(event -> {
             vertx.cancelTimer(timer);
             connections.decrementAndGet();
         });
@@ -122,9 +122,9 @@ final class WebhookListener implements AutoCloseable {
             respond(request, Answer.NOT_FOUND);
             return;
         }
-        Duration wait = clients.take(request.remoteAddress().hostAddress());
-        if (!wait.isZero()) {
-            respond(request, Answer.tooMany(wait));
+        Duration retryDelay = clientLimiter.take(request.remoteAddress().hostAddress());
+        if (!retryDelay.isZero()) {
+            respond(request, Answer.tooManyRequests(retryDelay));
             return;
         }
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -143,32 +143,36 @@ final class WebhookListener implements AutoCloseable {
     /**
      * Handles a delivery.
      *
-     * @param unread the rejection, if the body was not read; GitLab's token can be verified without the body
+     * @param bodyRejection the rejection, if the body was not read; GitLab's token can be verified without the body
      */
     private void handle(
-            HttpServerRequest request, String name, HookedSource source, Delivery delivery, Optional<Answer> unread) {
+            HttpServerRequest request,
+            String name,
+            HookedSource source,
+            Delivery delivery,
+            Optional<Answer> bodyRejection) {
         vertx.executeBlocking(() -> handler.handle(name, source, delivery), false)
-                .onSuccess(answer -> respond(request, answer.accepts() ? answer : unread.orElse(answer)))
+                .onSuccess(result -> respond(request, result.isSuccessful() ? result : bodyRejection.orElse(result)))
                 .onFailure(failure -> {
                     LogEntry.of("webhook failed").with(LogKey.SOURCE, name).log(LOG, Logger.Level.ERROR, failure);
                     respond(request, Answer.FAILED);
                 });
     }
 
-    private void respond(HttpServerRequest request, Answer answer) {
+    private void respond(HttpServerRequest request, Answer result) {
         HttpServerResponse response = request.response();
         if (response.closed() || response.ended()) {
             return;
         }
         SecurityHeaders.set(response.headers());
         response.putHeader("Content-Type", "application/json").putHeader("Connection", "close");
-        if (answer.status() == Answer.NOT_ALLOWED.status()) {
+        if (result.status() == Answer.NOT_ALLOWED.status()) {
             response.putHeader("Allow", "POST");
         }
-        if (answer.retryAfterSeconds() > 0) {
-            response.putHeader("Retry-After", Long.toString(answer.retryAfterSeconds()));
+        if (result.retryAfterSeconds() > 0) {
+            response.putHeader("Retry-After", Long.toString(result.retryAfterSeconds()));
         }
-        response.setStatusCode(answer.status()).end(answer.body()).onComplete(sent -> finish(request));
+        response.setStatusCode(result.status()).end(result.body()).onComplete(writeResult -> finish(request));
     }
 
     /** Closes the connection when the request is complete, or after a short delay. */
@@ -178,8 +182,8 @@ final class WebhookListener implements AutoCloseable {
             connection.close();
             return;
         }
-        request.handler(discarded -> {}).endHandler(end -> connection.close());
-        vertx.setTimer(LINGER.toMillis(), late -> connection.close());
+        request.handler(chunk -> {}).endHandler(end -> connection.close());
+        vertx.setTimer(LINGER.toMillis(), timerId -> connection.close());
     }
 
     @Override

@@ -19,8 +19,8 @@ public final class Chroots {
      * Creates a znode and its missing parents.
      *
      * @param passwords the super user passwords that the server may accept, newest first
-     * @return Applied if the znode now exists. Any failure is a rejection, so that repairs continue until the step is
-     *     retried
+     * @return Applied if the znode now exists. Any failure is reported as Blocked, so that repairs can continue until
+     *     the step is retried
      */
     public static Outcome create(HostPort server, String path, List<String> passwords) {
         try (ServerSession session = ServerSession.open(server, passwords, System.nanoTime() + DEADLINE.toNanos())) {
@@ -30,16 +30,16 @@ public final class Chroots {
             // A server without digest authentication closes every session that offers a password.
             return e.code() == KeeperException.Code.AUTHFAILED && !passwords.isEmpty()
                     ? create(server, path, List.of())
-                    : rejected(path, KeeperErrors.describe(e));
+                    : blockedOutcome(path, KeeperErrors.describe(e));
         } catch (IOException e) {
-            return rejected(path, e.getMessage() + KeeperErrors.NO_SESSION);
+            return blockedOutcome(path, e.getMessage() + KeeperErrors.NO_SESSION);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RetryLaterException("the creation of a chroot was interrupted", e);
         }
     }
 
-    private static Outcome rejected(String path, String reason) {
+    private static Outcome blockedOutcome(String path, String reason) {
         return new Outcome.Blocked(Gate.CHROOT, "cannot create the chroot " + path + ": " + reason);
     }
 }

@@ -21,7 +21,7 @@ final class ConfResponse {
     private static final Pattern WEIGHT = Pattern.compile("(?m)^weight\\.(\\d{1,9})=(\\d{1,9})$");
 
     /** Keys that are measurements rather than settings, and so change from one read to the next. */
-    private static final Set<String> MEASURED = Set.of("dataDirSize", "dataLogSize");
+    private static final Set<String> MEASUREMENT_KEYS = Set.of("dataDirSize", "dataLogSize");
 
     private ConfResponse() {}
 
@@ -30,7 +30,7 @@ final class ConfResponse {
         Map<String, String> settings = new HashMap<>();
         SETTING.matcher(conf.substring(0, startOfMembership(conf)))
                 .results()
-                .filter(line -> !MEASURED.contains(line.group(1)))
+                .filter(line -> !MEASUREMENT_KEYS.contains(line.group(1)))
                 .forEach(line -> settings.put(line.group(1), line.group(2).strip()));
         return settings;
     }
@@ -45,23 +45,23 @@ final class ConfResponse {
         Set<Integer> observers = new HashSet<>();
         Set<Integer> tlsOnly = new HashSet<>();
         MEMBER.matcher(text).results().forEach(line -> {
-            boolean observer = line.group(2).endsWith(":observer");
-            (observer ? observers : voters).add(number(line, 1));
+            boolean isObserver = line.group(2).endsWith(":observer");
+            (isObserver ? observers : voters).add(intGroup(line, 1));
             if (Endpoint.CLOSED.equals(line.group(3))) {
-                tlsOnly.add(number(line, 1));
+                tlsOnly.add(intGroup(line, 1));
             }
         });
         Map<Integer, Integer> groups = new HashMap<>();
         GROUP.matcher(text).results().forEach(line -> {
             for (String server : line.group(2).split(":", -1)) {
-                groups.put(Integer.valueOf(server), number(line, 1));
+                groups.put(Integer.valueOf(server), intGroup(line, 1));
             }
         });
         Map<Integer, Integer> weights = new HashMap<>();
         WEIGHT.matcher(text)
                 .results()
-                .filter(line -> number(line, 2) != 1)
-                .forEach(line -> weights.put(number(line, 1), number(line, 2)));
+                .filter(line -> intGroup(line, 2) != 1)
+                .forEach(line -> weights.put(intGroup(line, 1), intGroup(line, 2)));
         return new Membership(version, voters, observers, groups, weights, tlsOnly);
     }
 
@@ -80,7 +80,7 @@ final class ConfResponse {
         return start < 0 ? conf.length() : start;
     }
 
-    private static int number(MatchResult line, int group) {
+    private static int intGroup(MatchResult line, int group) {
         return Integer.parseInt(line.group(group));
     }
 }

@@ -42,12 +42,12 @@ final class ConfigZnode {
     String read(HostPort server, long deadline) throws IOException {
         Instant now = clock.instant();
         cache.values().removeIf(entry -> now.isAfter(entry.at().plus(TTL)));
-        CacheEntry cached = cache.get(server);
-        if (cached == null) {
-            cached = new CacheEntry(PREFIX + ask(server, deadline), now);
-            cache.put(server, cached);
+        CacheEntry cachedEntry = cache.get(server);
+        if (cachedEntry == null) {
+            cachedEntry = new CacheEntry(PREFIX + fetch(server, deadline), now);
+            cache.put(server, cachedEntry);
         }
-        return cached.text();
+        return cachedEntry.text();
     }
 
     /**
@@ -55,7 +55,7 @@ final class ConfigZnode {
      * from its own configuration file, and the files of adopted servers may spell the addresses differently. A leader
      * that once ran in standalone mode has no membership until then.
      */
-    static boolean agree(byte[] first, byte[] second) {
+    static boolean haveSameMembership(byte[] first, byte[] second) {
         return Arrays.equals(first, second)
                 || (isInitial(first)
                         && isInitial(second)
@@ -81,7 +81,7 @@ final class ConfigZnode {
     }
 
     /** Reads the membership lines and their version, bypassing the cache. */
-    static String ask(HostPort server, long deadline) throws IOException {
+    static String fetch(HostPort server, long deadline) throws IOException {
         try (ServerSession session = ServerSession.open(server, List.of(), deadline)) {
             return text(session.config());
         } catch (KeeperException e) {

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 public final class ConnectedClients {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Matches only connections with a session. The others are four-letter words, such as our own. */
+    /**
+     * Matches only connections that have a session. The other connections are running four-letter words, like this one.
+     */
     private static final Pattern SESSION = Pattern.compile("^ /(\\S+):\\d+\\[.*[(,]sid=0x");
 
     private ConnectedClients() {}

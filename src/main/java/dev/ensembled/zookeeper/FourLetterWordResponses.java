@@ -15,6 +15,6 @@ public final class FourLetterWordResponses {
 
     /** Returns the response to one command, without the metrics that contain znode names. */
     public static String to(String word, HostPort server) throws IOException {
-        return FourLetterWords.ask(server, word, TIMEOUT, line -> !line.contains("per_namespace"));
+        return FourLetterWords.send(server, word, TIMEOUT, line -> !line.contains("per_namespace"));
     }
 }

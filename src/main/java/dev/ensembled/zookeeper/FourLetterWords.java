@@ -22,29 +22,30 @@ import java.util.function.Predicate;
  */
 final class FourLetterWords {
     private static final int CONNECT_MILLIS = 1_000;
-    private static final int MAX_KEPT = 64 * 1024;
-    private static final int MAX_RESPONSE = 64 * 1024 * 1024;
+    private static final int MAX_RETAINED_BYTES = 64 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
     private FourLetterWords() {}
 
     /** Returns the server's whole response. Use this only for commands with a short response. */
-    static String ask(HostPort server, String word, Duration timeout) throws IOException {
-        return ask(server, word, timeout, line -> true);
+    static String send(HostPort server, String word, Duration timeout) throws IOException {
+        return send(server, word, timeout, line -> true);
     }
 
     /**
-     * Returns the needed lines of the server's response. An unterminated last line is always included, because the
+     * Returns the response lines that match the filter. An unterminated last line is always included, because the
      * response may have been truncated there.
      */
-    static String ask(HostPort server, String word, Duration timeout, Predicate<String> needed) throws IOException {
-        StringBuilder kept = new StringBuilder();
+    static String send(HostPort server, String word, Duration timeout, Predicate<String> lineFilter)
+            throws IOException {
+        StringBuilder response = new StringBuilder();
         read(server, word, timeout, line -> {
-            if (!line.endsWith("\n") || needed.test(line)) {
-                kept.append(line);
-                checkSize(kept.length(), MAX_KEPT);
+            if (!line.endsWith("\n") || lineFilter.test(line)) {
+                response.append(line);
+                checkSize(response.length(), MAX_RETAINED_BYTES);
             }
         });
-        return kept.toString();
+        return response.toString();
     }
 
     /** Receives each line of a response, including its line terminator. */
@@ -56,11 +57,11 @@ final class FourLetterWords {
      * Sends a command and streams the response.
      *
      * @param timeout the timeout for the whole command, of which connecting may take at most one second
-     * @throws java.net.ConnectException if nothing listens at the address
+     * @throws java.net.ConnectException if nothing is listening at the address
      * @throws SocketTimeoutException if the timeout expires
      * @throws IOException if the connection breaks, or the response is too long to be valid
      */
-    static void read(HostPort server, String word, Duration timeout, LineConsumer lines) throws IOException {
+    static void read(HostPort server, String word, Duration timeout, LineConsumer lineConsumer) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
         if (address.isUnresolved()) {
@@ -70,45 +71,45 @@ final class FourLetterWords {
             socket.connect(address, Math.min(CONNECT_MILLIS, millisUntil(deadline)));
             socket.setTcpNoDelay(true);
             if (server.tls().isEmpty()) {
-                read(socket, word, deadline, lines);
+                read(socket, word, deadline, lineConsumer);
                 return;
             }
             socket.setSoTimeout(millisUntil(deadline));
-            try (Socket encrypted = TlsConnections.over(socket, server)) {
-                read(encrypted, word, deadline, lines);
+            try (Socket tlsSocket = TlsConnections.startTls(socket, server)) {
+                read(tlsSocket, word, deadline, lineConsumer);
             }
         }
     }
 
-    private static void read(Socket socket, String word, long deadline, LineConsumer lines) throws IOException {
+    private static void read(Socket socket, String word, long deadline, LineConsumer lineConsumer) throws IOException {
         socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         byte[] buffer = new byte[8192];
-        int total = 0;
+        int totalBytes = 0;
         while (true) {
             // Set before each read, so that a server that sends slowly cannot extend the deadline.
             socket.setSoTimeout(millisUntil(deadline));
-            int read = in.read(buffer);
-            if (read < 0) {
+            int bytesRead = in.read(buffer);
+            if (bytesRead < 0) {
                 break;
             }
-            total += read;
-            checkSize(total, MAX_RESPONSE);
+            totalBytes += bytesRead;
+            checkSize(totalBytes, MAX_RESPONSE_BYTES);
             int start = 0;
-            for (int i = 0; i < read; i++) {
+            for (int i = 0; i < bytesRead; i++) {
                 if (buffer[i] == '\n') {
                     line.write(buffer, start, i + 1 - start);
-                    lines.accept(line.toString(StandardCharsets.UTF_8));
+                    lineConsumer.accept(line.toString(StandardCharsets.UTF_8));
                     line.reset();
                     start = i + 1;
                 }
             }
-            line.write(buffer, start, read - start);
-            checkSize(line.size(), MAX_KEPT);
+            line.write(buffer, start, bytesRead - start);
+            checkSize(line.size(), MAX_RETAINED_BYTES);
         }
         if (line.size() > 0) {
-            lines.accept(line.toString(StandardCharsets.UTF_8));
+            lineConsumer.accept(line.toString(StandardCharsets.UTF_8));
         }
     }
 

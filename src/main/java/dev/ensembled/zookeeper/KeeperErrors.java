@@ -7,11 +7,12 @@ import org.apache.zookeeper.KeeperException.Code;
 
 /** Explains a ZooKeeper error code, and suggests a remedy. */
 final class KeeperErrors {
-    private static final Set<Code> NO_ANSWER =
+    private static final Set<Code> NO_RESPONSE_CODES =
             EnumSet.of(Code.CONNECTIONLOSS, Code.OPERATIONTIMEOUT, Code.REQUESTTIMEOUT, Code.SESSIONEXPIRED);
 
     /**
-     * The advice for a server that grants no session. The server gives its clients no reason, so this is only a guess.
+     * The advice to show when a session cannot be established. The server does not tell clients why, so this is only a
+     * guess.
      */
     static final String NO_SESSION =
             "; a new session is a write that a quorum must sync to disk, so a slow disk or an overloaded server may be"
@@ -20,8 +21,8 @@ final class KeeperErrors {
     private KeeperErrors() {}
 
     /** Whether the error is a response from the server, as opposed to a timeout or a lost connection. */
-    static boolean isAnswer(KeeperException e) {
-        return !NO_ANSWER.contains(e.code());
+    static boolean isServerResponse(KeeperException e) {
+        return !NO_RESPONSE_CODES.contains(e.code());
     }
 
     static String describe(KeeperException e) {

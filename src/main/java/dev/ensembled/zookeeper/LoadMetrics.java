@@ -32,14 +32,14 @@ final class LoadMetrics {
 
     /** Adds one line of {@code mntr}. */
     void add(String name, String line) {
-        Metric metric = metric(name);
+        Metric metric = metricFor(name);
         if (metric != Metric.OTHER) {
             ServerResponses.number(line.substring(name.length()).strip())
                     .ifPresent(value -> values.merge(metric, value, Long::sum));
         }
     }
 
-    private static Metric metric(String name) {
+    private static Metric metricFor(String name) {
         return switch (name) {
             case "zk_approximate_data_size" -> Metric.DATA_BYTES;
             case "zk_znode_count" -> Metric.ZNODES;
@@ -49,11 +49,11 @@ final class LoadMetrics {
             case "zk_connection_rejected" -> Metric.REJECTED;
             case "zk_cnt_fsynctime", "zk_fsynctime_count" -> Metric.FSYNCS;
             case "zk_sum_fsynctime", "zk_fsynctime_sum" -> Metric.FSYNC_MILLIS;
-            default -> writes(name);
+            default -> writeMetricFor(name);
         };
     }
 
-    private static Metric writes(String name) {
+    private static Metric writeMetricFor(String name) {
         boolean isDefaultProvider = name.endsWith("_write_per_namespace");
         if (name.startsWith(isDefaultProvider ? "zk_cnt_" : "zk_write_per_namespace_count{")) {
             return Metric.WRITES;

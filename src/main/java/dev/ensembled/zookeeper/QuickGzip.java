@@ -12,12 +12,12 @@ import java.util.zip.GZIPOutputStream;
  */
 final class QuickGzip extends GZIPOutputStream {
     /** How many bytes are stored uncompressed before compression is tried again. */
-    private static final int PAUSE = 2 * 1024 * 1024;
+    private static final int UNCOMPRESSED_RUN_BYTES = 2 * 1024 * 1024;
 
-    private long toStore;
+    private long uncompressedBytesLeft;
 
-    QuickGzip(OutputStream out, int buffer) throws IOException {
-        super(out, buffer, true);
+    QuickGzip(OutputStream out, int bufferSize) throws IOException {
+        super(out, bufferSize, true);
         def.setLevel(Deflater.BEST_SPEED);
     }
 
@@ -25,14 +25,14 @@ final class QuickGzip extends GZIPOutputStream {
     public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
         // Without a flush, a new compression level would take effect only after these bytes.
         flush();
-        long before = def.getBytesWritten();
+        long outputSizeBefore = def.getBytesWritten();
         super.write(bytes, offset, length);
         flush();
-        if (toStore > 0) {
-            toStore -= length;
-        } else if (def.getBytesWritten() - before > length / 2) {
-            toStore = PAUSE;
+        if (uncompressedBytesLeft > 0) {
+            uncompressedBytesLeft -= length;
+        } else if (def.getBytesWritten() - outputSizeBefore > length / 2) {
+            uncompressedBytesLeft = UNCOMPRESSED_RUN_BYTES;
         }
-        def.setLevel(toStore > 0 ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
+        def.setLevel(uncompressedBytesLeft > 0 ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
     }
 }

@@ -32,7 +32,7 @@ sealed interface ReconfigRequest {
      */
     static ReconfigRequest of(Membership from, Membership to, IntFunction<Endpoint> endpoints) {
         if (!from.groups().isEmpty() || !to.groups().isEmpty()) {
-            return new Whole(MembershipText.lines(withoutStaleCounts(to), endpoints));
+            return new Whole(MembershipText.lines(withoutNonVoterGroups(to), endpoints));
         }
         List<String> joining = to.ids().stream()
                 .filter(id -> !from.has(id)
@@ -51,7 +51,7 @@ sealed interface ReconfigRequest {
      * Removes the groups and weights of non-voting servers. A non-voter in a group makes ZooKeeper's parser fail, or
      * raises the number of votes that the group needs. A weight without any group makes ZooKeeper expect groups.
      */
-    private static Membership withoutStaleCounts(Membership membership) {
+    private static Membership withoutNonVoterGroups(Membership membership) {
         Map<Integer, Integer> groups = new HashMap<>(membership.groups());
         groups.keySet().retainAll(membership.voters());
         Map<Integer, Integer> weights = new HashMap<>(membership.weights());

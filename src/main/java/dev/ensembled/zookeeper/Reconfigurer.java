@@ -18,16 +18,16 @@ import org.apache.zookeeper.KeeperException;
  * <ol>
  *   <li>Opens a session on the leader only, because a follower may report a lost connection even though the change was
  *       committed.
- *   <li>Offers every super user password, because a server may still have the previous one during a rotation. Also
+ *   <li>Sends every super user password, because a server may still have the previous one during a rotation. Also
  *       authenticates with SASL if the server requires it.
  *   <li>Requests the change, on the condition that the committed membership still has the version of {@code from}.
  *   <li>Closes the session.
  * </ol>
  *
- * <p>Measured with 3.9.5 on loopback: no client is interrupted when a synced server gets a vote or is removed from the
- * membership. A server that switches between voter and observer disconnects its clients, and serves again 0.05 to 0.15
- * s later. A demoted leader hands off within 0.2 s, and every server disconnects its clients. Sessions survive in both
- * cases.
+ * <p>Measured with 3.9.5 on loopback: no client is interrupted when a synced server becomes a voter or is removed from
+ * the membership. A server that switches between voter and observer disconnects its clients, and serves again 0.05 to
+ * 0.15 s later. A demoted leader hands off within 0.2 s, and every server disconnects its clients. Sessions survive in
+ * both cases.
  *
  * <p>A call takes no longer than the deadline, plus at most one second to close the session. This class is stateless
  * and thread-safe. Passwords never appear in messages or logs.
@@ -67,49 +67,52 @@ public final class Reconfigurer {
             session.reconfigure(change, from.version());
             return new Outcome.Applied();
         } catch (KeeperException e) {
-            return outcomeOf(leader, from, e);
+            return toOutcome(leader, from, e);
         } catch (IOException e) {
-            return blocked("no session at the leader " + leader + ": " + e.getMessage()
+            return blockedOutcome("no session at the leader " + leader + ": " + e.getMessage()
                     + ". The request is retried; if it keeps failing while the server is running, restart the server"
                     + " manually: after a reconfiguration, a leader may stop committing (ZOOKEEPER-4708)");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw resultUnknown(leader, "interrupted", e);
+            throw unknownResultError(leader, "interrupted", e);
         }
     }
 
-    private static Outcome outcomeOf(HostPort leader, Membership from, KeeperException e) {
+    private static Outcome toOutcome(HostPort leader, Membership from, KeeperException e) {
         return switch (e.code()) {
             case BADVERSION ->
                 new Outcome.Stale(
                         "the committed configuration is no longer version " + Long.toHexString(from.version()));
             case NEWCONFIGNOQUORUM ->
-                blocked("too few voters of the new membership are in sync with the leader " + leader
+                blockedOutcome("too few voters of the new membership are in sync with the leader " + leader
                         + ": wait until more are, or repair the voters that are not in sync");
             case RECONFIGINPROGRESS ->
-                blocked("another reconfiguration is in progress; the request is retried. If it"
+                blockedOutcome("another reconfiguration is in progress; the request is retried. If it"
                         + " keeps failing, restart the leader " + leader);
             case RECONFIGDISABLED ->
-                blocked(
+                blockedOutcome(
                         "the leader " + leader
                                 + " runs with reconfigEnabled=false: restart it with the configuration that ensembled generated");
             case NOAUTH ->
-                blocked("the leader " + leader + " does not accept the super user's password: restart it manually,"
-                        + " so that it reads the current digest");
-            case SESSIONCLOSEDREQUIRESASLAUTH -> blocked("the leader " + leader + ": " + KeeperErrors.describe(e));
+                blockedOutcome(
+                        "the leader " + leader + " does not accept the super user's password: restart it manually,"
+                                + " so that it reads the current digest");
+            case SESSIONCLOSEDREQUIRESASLAUTH ->
+                blockedOutcome("the leader " + leader + ": " + KeeperErrors.describe(e));
             case BADARGUMENTS ->
-                blocked("the leader " + leader + " rejected the new membership as invalid: see its log for the reason");
+                blockedOutcome(
+                        "the leader " + leader + " rejected the new membership as invalid: see its log for the reason");
             case UNIMPLEMENTED ->
-                blocked("the leader " + leader + " runs in standalone mode: set standaloneEnabled=false");
-            default -> throw resultUnknown(leader, e.code().name(), e);
+                blockedOutcome("the leader " + leader + " runs in standalone mode: set standaloneEnabled=false");
+            default -> throw unknownResultError(leader, e.code().name(), e);
         };
     }
 
-    private static Outcome blocked(String reason) {
+    private static Outcome blockedOutcome(String reason) {
         return new Outcome.Blocked(Gate.RECONFIGURATION, reason);
     }
 
-    private static RetryLaterException resultUnknown(HostPort leader, String reason, Exception cause) {
+    private static RetryLaterException unknownResultError(HostPort leader, String reason, Exception cause) {
         return new RetryLaterException(
                 "reconfiguration by the leader " + leader + " ended with " + reason
                         + ", result unknown: the committed configuration is read again",

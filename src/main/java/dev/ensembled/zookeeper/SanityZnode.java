@@ -46,26 +46,26 @@ final class SanityZnode {
     }
 
     private void createMissing(byte[] value) throws KeeperException, InterruptedException {
-        List<String> missing = new ArrayList<>();
+        List<String> missingPaths = new ArrayList<>();
         for (String znode : pathsFromRoot()) {
             if (client.exists(znode, false) == null) {
-                missing.add(znode);
+                missingPaths.add(znode);
             }
         }
         try {
-            createMissing(missing, value, READ_ONLY);
+            createMissing(missingPaths, value, READ_ONLY);
         } catch (KeeperException.NoAuthException e) {
-            createMissing(missing, value, Ids.OPEN_ACL_UNSAFE);
+            createMissing(missingPaths, value, Ids.OPEN_ACL_UNSAFE);
         }
     }
 
-    private void createMissing(List<String> missing, byte[] value, List<ACL> acl)
+    private void createMissing(List<String> missingPaths, byte[] value, List<ACL> acl)
             throws KeeperException, InterruptedException {
-        List<Op> all = new ArrayList<>();
-        missing.forEach(znode -> all.add(Op.create(znode, NO_DATA, acl, CreateMode.PERSISTENT)));
-        all.add(Op.setData(path, value, ANY_VERSION));
+        List<Op> operations = new ArrayList<>();
+        missingPaths.forEach(znode -> operations.add(Op.create(znode, NO_DATA, acl, CreateMode.PERSISTENT)));
+        operations.add(Op.setData(path, value, ANY_VERSION));
         try {
-            client.multi(all);
+            client.multi(operations);
         } catch (KeeperException.NodeExistsException e) {
             // A different client created it first, which is fine.
             return;
@@ -77,32 +77,32 @@ final class SanityZnode {
      * user.
      */
     private void restrict() throws KeeperException, InterruptedException {
-        List<String> open = new ArrayList<>();
+        List<String> unrestrictedPaths = new ArrayList<>();
         try {
             for (String znode : pathsFromRoot()) {
                 if (!client.getACL(znode, null).equals(READ_ONLY)) {
-                    open.add(znode);
+                    unrestrictedPaths.add(znode);
                 }
             }
-            if (!open.isEmpty()) {
+            if (!unrestrictedPaths.isEmpty()) {
                 requireSuperUser();
             }
-            for (String znode : open) {
+            for (String znode : unrestrictedPaths) {
                 client.setACL(znode, READ_ONLY, ANY_VERSION);
             }
         } catch (KeeperException.NoAuthException e) {
-            // Not the super user here. A later test restricts the znodes, through a different server or after this one
-            // restarts.
+            // This server does not accept the super user's password. A later test restricts the znodes, either through
+            // a different server or after this server restarts.
             return;
         }
     }
 
     private void requireSuperUser() throws KeeperException, InterruptedException {
-        String trial = path + ".trial";
+        String probePath = path + ".trial";
         client.multi(List.of(
-                Op.create(trial, NO_DATA, READ_ONLY, CreateMode.PERSISTENT),
-                Op.setData(trial, NO_DATA, ANY_VERSION),
-                Op.delete(trial, ANY_VERSION)));
+                Op.create(probePath, NO_DATA, READ_ONLY, CreateMode.PERSISTENT),
+                Op.setData(probePath, NO_DATA, ANY_VERSION),
+                Op.delete(probePath, ANY_VERSION)));
     }
 
     byte[] get() throws KeeperException, InterruptedException {
@@ -110,11 +110,11 @@ final class SanityZnode {
     }
 
     private List<String> pathsFromRoot() {
-        List<String> all = new ArrayList<>();
+        List<String> paths = new ArrayList<>();
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
-            all.add(path.substring(0, slash));
+            paths.add(path.substring(0, slash));
         }
-        all.add(path);
-        return all;
+        paths.add(path);
+        return paths;
     }
 }

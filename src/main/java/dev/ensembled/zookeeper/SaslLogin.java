@@ -18,10 +18,10 @@ import org.apache.zookeeper.server.auth.DigestLoginModule;
  * to the previous configuration. The JAAS configuration is left alone until the first login.
  */
 final class SaslLogin implements AutoCloseable {
-    private static final Map<String, AppConfigurationEntry> OPEN = new ConcurrentHashMap<>();
-    private static final AtomicLong NUMBER = new AtomicLong();
+    private static final Map<String, AppConfigurationEntry> OPEN_LOGINS = new ConcurrentHashMap<>();
+    private static final AtomicLong LOGIN_COUNTER = new AtomicLong();
 
-    private final String name = "ensembled-" + NUMBER.incrementAndGet();
+    private final String name = "ensembled-" + LOGIN_COUNTER.incrementAndGet();
 
     /**
      * Creates a login.
@@ -29,7 +29,7 @@ final class SaslLogin implements AutoCloseable {
      * @param password the super user's password, from which this login's password is derived
      */
     SaslLogin(String password) {
-        OPEN.put(
+        OPEN_LOGINS.put(
                 name,
                 new AppConfigurationEntry(
                         DigestLoginModule.class.getName(),
@@ -50,7 +50,7 @@ final class SaslLogin implements AutoCloseable {
 
     @Override
     public void close() {
-        OPEN.remove(name);
+        OPEN_LOGINS.remove(name);
     }
 
     /** The JVM's JAAS configuration, extended with ensembled's open logins. */
@@ -62,13 +62,13 @@ final class SaslLogin implements AutoCloseable {
         }
 
         static synchronized void install() {
-            Optional<Configuration> current = current();
-            if (current.filter(Logins.class::isInstance).isEmpty()) {
-                Configuration.setConfiguration(new Logins(current));
+            Optional<Configuration> existingConfiguration = currentConfiguration();
+            if (existingConfiguration.filter(Logins.class::isInstance).isEmpty()) {
+                Configuration.setConfiguration(new Logins(existingConfiguration));
             }
         }
 
-        private static Optional<Configuration> current() {
+        private static Optional<Configuration> currentConfiguration() {
             try {
                 return Optional.of(Configuration.getConfiguration());
             } catch (SecurityException e) {
@@ -79,7 +79,7 @@ final class SaslLogin implements AutoCloseable {
 
         @Override
         public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
-            AppConfigurationEntry entry = OPEN.get(name);
+            AppConfigurationEntry entry = OPEN_LOGINS.get(name);
             return entry != null
                     ? new AppConfigurationEntry[] {entry}
                     : delegate.map(configuration -> configuration.getAppConfigurationEntry(name))

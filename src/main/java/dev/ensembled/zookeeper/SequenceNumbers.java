@@ -30,79 +30,80 @@ final class SequenceNumbers {
     /** Limits the total length of the paths in one request, which must stay well below jute.maxbuffer. */
     private static final int MAX_PATH_CHARACTERS = 100_000;
 
-    /** The most that a counter is advanced by, because each number costs two operations. */
+    /** The maximum amount by which a counter is advanced. It is limited because each increment costs two operations. */
     private static final int MAX_ADVANCE = 200_000;
 
-    private static final Set<Code> REJECTED =
+    private static final Set<Code> REJECTION_CODES =
             EnumSet.of(Code.NOAUTH, Code.QUOTAEXCEEDED, Code.NODEEXISTS, Code.NOCHILDRENFOREPHEMERALS);
 
     private final ZooKeeper client;
-    private final boolean write;
-    private final Consumer<String> advanced;
-    private final Consumer<String> leftBehind;
+    private final boolean shouldWrite;
+    private final Consumer<String> onAdvanced;
+    private final Consumer<String> onSkipped;
     /** The last znode and its ancestors, any of which may still get more children. */
-    private final Deque<Counter> open = new ArrayDeque<>();
+    private final Deque<Counter> openCounters = new ArrayDeque<>();
 
     /** A znode from the backup, with its live counter, which includes the children restored so far. */
     private static final class Counter {
-        private final StoredZnode stored;
-        private long live;
+        private final StoredZnode backupZnode;
+        private long liveValue;
 
-        Counter(StoredZnode stored, long live) {
-            this.stored = stored;
-            this.live = live;
+        Counter(StoredZnode backupZnode, long liveValue) {
+            this.backupZnode = backupZnode;
+            this.liveValue = liveValue;
         }
     }
 
     /**
      * Creates an instance.
      *
-     * @param write false for a plan, which only reports
-     * @param advanced called with each znode whose counter is advanced
-     * @param leftBehind called with each znode whose counter cannot be advanced
+     * @param shouldWrite false for a dry run, which only reports the counters
+     * @param onAdvanced called with each znode whose counter is advanced
+     * @param onSkipped called with each znode whose counter cannot be advanced
      */
-    SequenceNumbers(ZooKeeper client, boolean write, Consumer<String> advanced, Consumer<String> leftBehind) {
+    SequenceNumbers(ZooKeeper client, boolean shouldWrite, Consumer<String> onAdvanced, Consumer<String> onSkipped) {
         this.client = client;
-        this.write = write;
-        this.advanced = advanced;
-        this.leftBehind = leftBehind;
+        this.shouldWrite = shouldWrite;
+        this.onAdvanced = onAdvanced;
+        this.onSkipped = onSkipped;
     }
 
     /** Processes the next znode in snapshot order. Call this after creating the znode, if it was missing. */
-    void next(Entry entry) throws KeeperException, InterruptedException {
+    void process(Entry entry) throws KeeperException, InterruptedException {
         String path = entry.stored().path();
-        while (!open.isEmpty() && !path.startsWith(open.peek().stored.childPrefix())) {
-            restore(open.pop());
+        while (!openCounters.isEmpty()
+                && !path.startsWith(openCounters.peek().backupZnode.childPrefix())) {
+            restore(openCounters.pop());
         }
-        if (!open.isEmpty() && !entry.exists() && entry.written() == Code.OK) {
-            open.peek().live++;
+        if (!openCounters.isEmpty() && !entry.exists() && entry.writeResult() == Code.OK) {
+            openCounters.peek().liveValue++;
         }
-        open.push(new Counter(entry.stored(), entry.exists() ? counter(entry.stat()) : 0));
+        openCounters.push(new Counter(entry.stored(), entry.exists() ? counterOf(entry.stat()) : 0));
     }
 
     /** Advances the remaining counters. Call this after the last znode. */
-    void end() throws KeeperException, InterruptedException {
-        while (!open.isEmpty()) {
-            restore(open.pop());
+    void finish() throws KeeperException, InterruptedException {
+        while (!openCounters.isEmpty()) {
+            restore(openCounters.pop());
         }
     }
 
     private void restore(Counter counter) throws KeeperException, InterruptedException {
-        StoredZnode stored = counter.stored;
-        long behind = stored.counter() - counter.live;
-        if (behind <= 0) {
+        StoredZnode backupZnode = counter.backupZnode;
+        long gap = backupZnode.counter() - counter.liveValue;
+        if (gap <= 0) {
             return;
         }
         try {
-            if (behind > MAX_ADVANCE) {
-                leftBehind.accept(stored.path());
+            if (gap > MAX_ADVANCE) {
+                onSkipped.accept(backupZnode.path());
             } else {
-                advance(stored, write ? behind : 0);
-                advanced.accept(stored.path());
+                advance(backupZnode, shouldWrite ? gap : 0);
+                onAdvanced.accept(backupZnode.path());
             }
         } catch (KeeperException e) {
-            if (REJECTED.contains(e.code())) {
-                leftBehind.accept(stored.path() + " (" + e.code() + ")");
+            if (REJECTION_CODES.contains(e.code())) {
+                onSkipped.accept(backupZnode.path() + " (" + e.code() + ")");
             } else if (e.code() != Code.NONODE) {
                 // A deleted znode, such as an empty container, has no counter to advance.
                 throw e;
@@ -110,10 +111,10 @@ final class SequenceNumbers {
         }
     }
 
-    private void advance(StoredZnode parent, long numbers) throws KeeperException, InterruptedException {
+    private void advance(StoredZnode parent, long amount) throws KeeperException, InterruptedException {
         String child = parent.childPrefix() + "ensembled-restore";
         int batchSize = Math.max(1, Math.min(BATCH_SIZE, MAX_PATH_CHARACTERS / (2 * child.length())));
-        for (long remaining = numbers; remaining > 0; remaining -= batchSize) {
+        for (long remaining = amount; remaining > 0; remaining -= batchSize) {
             List<Op> pairs = new ArrayList<>();
             for (long pair = Math.min(remaining, batchSize); pair > 0; pair--) {
                 pairs.add(Op.create(child, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
@@ -124,10 +125,10 @@ final class SequenceNumbers {
     }
 
     /**
-     * A server reports cversion as twice the number of children ever created, minus the current number. The value may
-     * overflow.
+     * Derives the counter from a stat. A server reports cversion as twice the number of children ever created, minus
+     * the current number. The value may overflow.
      */
-    private static long counter(Stat stat) {
+    private static long counterOf(Stat stat) {
         return Integer.toUnsignedLong(stat.getCversion() + stat.getNumChildren()) / 2;
     }
 }

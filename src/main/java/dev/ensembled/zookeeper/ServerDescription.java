@@ -43,14 +43,14 @@ public record ServerDescription(
     private static final Pattern PROPERTY = Pattern.compile("-Dzookeeper\\.([^=]+)=(.*)");
     private static final Pattern LOGIN_MODULE =
             Pattern.compile("([\\w.$]+)\\s+(?:required|requisite|sufficient|optional)\\b", Pattern.CASE_INSENSITIVE);
-    private static final String VARIABLES = "ensembled-variables";
+    private static final String VARIABLES_MARKER = "ensembled-variables";
 
     /**
      * Prints the arguments of all processes, followed by the options that a JVM reads from the environment before its
      * arguments.
      */
-    private static final String PROCESSES =
-            "cat /proc/[0-9]*/cmdline; printf '%s\\0' " + VARIABLES + " $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS";
+    private static final String LIST_PROCESSES_SCRIPT =
+            "cat /proc/[0-9]*/cmdline; printf '%s\\0' " + VARIABLES_MARKER + " $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS";
 
     private static final String MEMBERSHIP_FILE = "dynamicConfigFile";
 
@@ -74,41 +74,42 @@ public record ServerDescription(
      * @throws IOException if the server does not respond, or is not a ZooKeeper server
      */
     public static ServerDescription read(HostPort client, Container container) throws IOException {
-        Matcher version = VERSION.matcher(FourLetterWords.ask(client, "srvr", TIMEOUT));
+        Matcher version = VERSION.matcher(FourLetterWords.send(client, "srvr", TIMEOUT));
         if (!version.find()) {
             throw new IOException("the answer to srvr has no version of ZooKeeper");
         }
-        String committed = ConfigZnode.ask(client, System.nanoTime() + TIMEOUT.toNanos());
-        return of(version.group(1), committed, container);
+        String committedConfig = ConfigZnode.fetch(client, System.nanoTime() + TIMEOUT.toNanos());
+        return of(version.group(1), committedConfig, container);
     }
 
     /**
      * Describes a server from its process and files.
      *
-     * @param committed the content of {@code /zookeeper/config}, which has no members if the server once ran in
+     * @param committedConfig the content of {@code /zookeeper/config}, which has no members if the server once ran in
      *     standalone mode
      */
-    static ServerDescription of(String version, String committed, Container container) throws IOException {
+    static ServerDescription of(String version, String committedConfig, Container container) throws IOException {
         // Each argument is terminated by a NUL character.
-        List<String> arguments = List.of(container.output("sh", "-c", PROCESSES).split("\0", -1));
-        int main = arguments.stream()
+        List<String> arguments =
+                List.of(container.output("sh", "-c", LIST_PROCESSES_SCRIPT).split("\0", -1));
+        int mainIndex = arguments.stream()
                 .filter(MAIN_CLASS.asMatchPredicate())
                 .findFirst()
                 .map(arguments::indexOf)
                 .orElseThrow(() -> new IOException("its container has no process of a ZooKeeper server"));
-        int java = main;
-        while (java > 0 && !arguments.get(java).matches("(.*/)?java")) {
-            java--;
+        int javaIndex = mainIndex;
+        while (javaIndex > 0 && !arguments.get(javaIndex).matches("(.*/)?java")) {
+            javaIndex--;
         }
-        Map<String, String> file = properties(container.output("cat", arguments.get(main + 1)));
+        Map<String, String> file = parseProperties(container.output("cat", arguments.get(mainIndex + 1)));
         Map<String, String> members = file.containsKey(MEMBERSHIP_FILE)
-                ? properties(container.output("cat", file.get(MEMBERSHIP_FILE)))
+                ? parseProperties(container.output("cat", file.get(MEMBERSHIP_FILE)))
                 : file;
         Predicate<String> isMembership = MEMBERSHIP.asMatchPredicate();
         List<String> options =
-                new ArrayList<>(arguments.subList(arguments.lastIndexOf(VARIABLES) + 1, arguments.size()));
+                new ArrayList<>(arguments.subList(arguments.lastIndexOf(VARIABLES_MARKER) + 1, arguments.size()));
         options.removeIf(String::isEmpty);
-        options.addAll(arguments.subList(java + 1, main));
+        options.addAll(arguments.subList(javaIndex + 1, mainIndex));
         Map<String, String> settings = new TreeMap<>();
         options.stream()
                 .map(PROPERTY::matcher)
@@ -116,7 +117,7 @@ public record ServerDescription(
                 .forEach(property -> settings.put(property.group(1), property.group(2)));
         settings.putAll(file);
         settings.keySet().removeIf(isMembership);
-        List<String> membership = committed.lines().filter(isMembership).toList();
+        List<String> membership = committedConfig.lines().filter(isMembership).toList();
         if (membership.isEmpty()) {
             membership = members.entrySet().stream()
                     .map(line -> line.getKey() + "=" + line.getValue())
@@ -127,12 +128,12 @@ public record ServerDescription(
                 version,
                 options,
                 settings,
-                membership.isEmpty() ? List.of(standalone(settings, container)) : membership,
+                membership.isEmpty() ? List.of(standaloneMemberLine(settings, container)) : membership,
                 loginModules(options, container));
     }
 
     private static Set<String> loginModules(List<String> options, Container container) throws IOException {
-        Optional<String> file = last(options, LOGIN_FILE);
+        Optional<String> file = findLastOption(options, LOGIN_FILE);
         // A second equals sign tells the JVM to read only this file.
         String text = file.isPresent() ? container.output("cat", file.get().replaceFirst("^=", "")) : "";
         return LOGIN_MODULE
@@ -142,28 +143,31 @@ public record ServerDescription(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** A standalone server becomes the only member of an ensemble. It may not have an id yet. */
-    private static String standalone(Map<String, String> settings, Container container) throws IOException {
+    /**
+     * Returns the membership line for a standalone server, which becomes the only member of an ensemble. The server may
+     * not have an id yet.
+     */
+    private static String standaloneMemberLine(Map<String, String> settings, Container container) throws IOException {
         String id = container.output(
                 "sh", "-c", "cat \"$0/myid\" 2>/dev/null || echo 1", settings.getOrDefault("dataDir", ""));
         return "server." + id.strip() + "=standalone-0:2888:3888:participant";
     }
 
-    private static Map<String, String> properties(String text) throws IOException {
+    private static Map<String, String> parseProperties(String text) throws IOException {
         Properties properties = new Properties();
         properties.load(new StringReader(text));
-        Map<String, String> trimmed = new TreeMap<>();
+        Map<String, String> trimmedProperties = new TreeMap<>();
         properties.forEach((key, value) ->
-                trimmed.put(key.toString().strip(), value.toString().strip()));
-        return trimmed;
+                trimmedProperties.put(key.toString().strip(), value.toString().strip()));
+        return trimmedProperties;
     }
 
     /** Returns the value of the last JVM option with this prefix, which is the one that takes effect. */
     public Optional<String> option(String prefix) {
-        return last(options, prefix);
+        return findLastOption(options, prefix);
     }
 
-    private static Optional<String> last(List<String> options, String prefix) {
+    private static Optional<String> findLastOption(List<String> options, String prefix) {
         return options.stream()
                 .filter(option -> option.startsWith(prefix))
                 .reduce((first, last) -> last)

@@ -43,21 +43,26 @@ public final class ServerProbe implements AutoCloseable {
     private static final int THREADS = 32;
 
     private final Clock clock;
-    private final SteadySince steadySince = new SteadySince();
+    private final SteadySince sinceStabilizer = new SteadySince();
     private final ConfigZnode configZnode;
     private final ThreadPoolExecutor pool;
 
     public ServerProbe(Clock clock) {
         this.clock = clock;
         this.configZnode = new ConfigZnode(clock);
-        AtomicInteger number = new AtomicInteger();
+        AtomicInteger threadCounter = new AtomicInteger();
         this.pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> daemon(work, number));
+                THREADS,
+                THREADS,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> newDaemonThread(task, threadCounter));
         this.pool.allowCoreThreadTimeOut(true);
     }
 
-    private static Thread daemon(Runnable work, AtomicInteger number) {
-        Thread thread = new Thread(work, "server-probe-" + number.incrementAndGet());
+    private static Thread newDaemonThread(Runnable task, AtomicInteger threadCounter) {
+        Thread thread = new Thread(task, "server-probe-" + threadCounter.incrementAndGet());
         thread.setDaemon(true);
         return thread;
     }
@@ -72,21 +77,21 @@ public final class ServerProbe implements AutoCloseable {
         long deadline = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
         Optional<Integer> soleId =
                 servers.size() == 1 ? servers.keySet().stream().findFirst() : Optional.empty();
-        Map<Integer, Future<Server>> pending = new TreeMap<>();
-        servers.forEach((id, address) -> pending.put(id, pool.submit(() -> read(address, soleId))));
-        Map<Integer, Server> answers = new TreeMap<>();
-        pending.forEach((id, answer) -> answers.put(id, await(answer, deadline, servers.get(id))));
-        return answers;
+        Map<Integer, Future<Server>> futures = new TreeMap<>();
+        servers.forEach((id, address) -> futures.put(id, pool.submit(() -> read(address, soleId))));
+        Map<Integer, Server> states = new TreeMap<>();
+        futures.forEach((id, future) -> states.put(id, await(future, deadline, servers.get(id))));
+        return states;
     }
 
-    private static Server await(Future<Server> answer, long deadline, HostPort address) {
+    private static Server await(Future<Server> future, long deadline, HostPort address) {
         try {
-            return answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return future.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            answer.cancel(true);
-            return noResponse(address);
+            future.cancel(true);
+            return noResponseState(address);
         } catch (InterruptedException e) {
-            answer.cancel(true);
+            future.cancel(true);
             Thread.currentThread().interrupt();
             return new Server.Unknown("reading " + address + " was interrupted");
         } catch (ExecutionException e) {
@@ -103,7 +108,7 @@ public final class ServerProbe implements AutoCloseable {
         long deadline = System.nanoTime() + SERVER_TIMEOUT.toNanos();
         try {
             LoadMetrics metrics = new LoadMetrics();
-            String mntr = FourLetterWords.ask(address, "mntr", until(deadline), line -> {
+            String mntr = FourLetterWords.send(address, "mntr", timeUntil(deadline), line -> {
                 int tab = line.indexOf('\t');
                 // A line that is not a metric is an error message, or comes from something other than ZooKeeper.
                 if (tab < 0) {
@@ -116,20 +121,20 @@ public final class ServerProbe implements AutoCloseable {
             if (soleId.isPresent()) {
                 mntr = ServerResponses.asLeader(mntr);
             }
-            Optional<Server> unusable = ServerResponses.unusable(mntr);
-            if (unusable.isPresent()) {
-                return unusable.get();
+            Optional<Server> errorState = ServerResponses.checkMntr(mntr);
+            if (errorState.isPresent()) {
+                return errorState.get();
             }
             Instant now = clock.instant();
-            String srvr = FourLetterWords.ask(address, "srvr", until(deadline));
+            String srvr = FourLetterWords.send(address, "srvr", timeUntil(deadline));
             if (soleId.isPresent()) {
                 srvr = ServerResponses.asLeader(srvr);
             }
-            Optional<Server> decided = ServerResponses.decidedBy(mntr, srvr);
-            if (decided.isPresent()) {
-                return decided.get();
+            Optional<Server> nonServingState = ServerResponses.checkServing(mntr, srvr);
+            if (nonServingState.isPresent()) {
+                return nonServingState.get();
             }
-            String conf = FourLetterWords.ask(address, "conf", until(deadline));
+            String conf = FourLetterWords.send(address, "conf", timeUntil(deadline));
             if (ServerResponses.isNotAllowed(conf)) {
                 conf = configZnode.read(address, deadline);
             }
@@ -137,18 +142,20 @@ public final class ServerProbe implements AutoCloseable {
                 conf = ConfResponse.withMember(soleId.get(), conf);
             }
             Load load = metrics.load(conf);
-            Server server = ServerResponses.serving(mntr, srvr, conf, now);
+            Server server = ServerResponses.parseServing(mntr, srvr, conf, now);
             return server.serving()
-                    .map(serving -> steadySince.steady(address, serving.with(load)))
+                    .map(serving -> sinceStabilizer.stabilize(address, serving.with(load)))
                     .orElse(server);
         } catch (SocketTimeoutException e) {
-            return "Connect timed out".equalsIgnoreCase(e.getMessage()) ? noConnection(address) : noResponse(address);
+            return "Connect timed out".equalsIgnoreCase(e.getMessage())
+                    ? noConnectionState(address)
+                    : noResponseState(address);
         } catch (NoRouteToHostException e) {
             return new Server.Unknown("no route to " + address + ": check the network and network policies");
         } catch (UnknownHostException e) {
             return new Server.Unknown("cannot resolve the host name of " + address + ": check DNS");
         } catch (SocketException e) {
-            return disconnected(address, e);
+            return classifySocketError(address, e);
         } catch (IOException e) {
             return new Server.Unknown(
                     "reading " + address + " failed: " + e.getMessage() + "; if this persists, see the server's log");
@@ -156,10 +163,10 @@ public final class ServerProbe implements AutoCloseable {
     }
 
     /**
-     * Only a refused connection proves that nothing listens. The JDK has no specific exception for an unreachable
+     * Only a refused connection proves that nothing is listening. The JDK has no specific exception for an unreachable
      * network.
      */
-    static Server disconnected(HostPort address, SocketException e) {
+    static Server classifySocketError(HostPort address, SocketException e) {
         String reason = String.valueOf(e.getMessage());
         if (reason.startsWith("Connection refused")) {
             return new Server.Down("connection refused by " + address);
@@ -173,7 +180,7 @@ public final class ServerProbe implements AutoCloseable {
     }
 
     /** The kernel accepts connections for a hung server too, but only until its accept queue is full. */
-    private static Server noConnection(HostPort address) {
+    private static Server noConnectionState(HostPort address) {
         return new Server.Unknown(
                 "no connection to " + address
                         + " in time: a NetworkPolicy or a firewall may drop the packets of ensembled, the node may be down,"
@@ -181,14 +188,14 @@ public final class ServerProbe implements AutoCloseable {
                 Server.Failure.NO_CONNECTION);
     }
 
-    private static Server noResponse(HostPort address) {
+    private static Server noResponseState(HostPort address) {
         return new Server.Unknown(
                 "no response from " + address + " within " + SERVER_TIMEOUT.toSeconds()
                         + " s: the server may be paused, overloaded or disconnected; check its process and its node",
                 Server.Failure.NO_RESPONSE);
     }
 
-    private static Duration until(long deadline) {
+    private static Duration timeUntil(long deadline) {
         return Duration.ofNanos(deadline - System.nanoTime());
     }
 
@@ -200,12 +207,12 @@ public final class ServerProbe implements AutoCloseable {
 
     /**
      * Keeps {@code since} stable across reads while a server stays in its role. The value is computed from an uptime,
-     * so every read would shift it by a few milliseconds, and every change to the status costs a write.
+     * so every read would shift it by a few milliseconds, and every status change costs a write.
      */
     private static final class SteadySince {
         private static final int MAX_SERVERS = 10_000;
         private static final Duration JITTER = Duration.ofMillis(1_500);
-        private final Map<HostPort, Server.Serving> last = new LinkedHashMap<>(16, 0.75f, true) {
+        private final Map<HostPort, Server.Serving> previousStates = new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1;
 
             @Override
@@ -214,30 +221,30 @@ public final class ServerProbe implements AutoCloseable {
             }
         };
 
-        synchronized Server steady(HostPort address, Server.Serving now) {
-            Server.Serving before = last.get(address);
-            boolean same = before != null
-                    && before.role() == now.role()
-                    && (ServerResponses.isVersion35(now.version())
-                            || Duration.between(before.since(), now.since())
+        synchronized Server stabilize(HostPort address, Server.Serving current) {
+            Server.Serving previous = previousStates.get(address);
+            boolean isUnchanged = previous != null
+                    && previous.role() == current.role()
+                    && (ServerResponses.isVersion35(current.version())
+                            || Duration.between(previous.since(), current.since())
                                             .abs()
                                             .compareTo(JITTER)
                                     < 0);
-            if (!same) {
-                last.put(address, now);
-                return now;
+            if (!isUnchanged) {
+                previousStates.put(address, current);
+                return current;
             }
             return new Server.Serving(
-                    now.role(),
-                    now.zxid(),
-                    now.membership(),
-                    now.syncedFollowers(),
-                    now.syncedObservers(),
-                    now.learners(),
-                    now.load(),
-                    before.since(),
-                    now.version(),
-                    now.settings());
+                    current.role(),
+                    current.zxid(),
+                    current.membership(),
+                    current.syncedFollowers(),
+                    current.syncedObservers(),
+                    current.learners(),
+                    current.load(),
+                    previous.since(),
+                    current.version(),
+                    current.settings());
         }
     }
 }

@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>From binding the client port until it has synced with a leader, and again after losing the quorum, a server
- *       answers every command except {@code ruok} with one line: "This ZooKeeper instance is not currently serving
+ *       responds to every command except {@code ruok} with one line: "This ZooKeeper instance is not currently serving
  *       requests". A {@code zk_peer_state} other than broadcast is therefore visible only for an instant.
- *   <li>A leader that is started with {@code zookeeper.leaderServes=no} gives that response for as long as it leads.
- *       The other servers may therefore still need a server that gives it.
+ *   <li>A leader that is started with {@code zookeeper.leaderServes=no} gives that response for as long as it leads. A
+ *       server that responds this way may therefore still be essential to the quorum.
  *   <li>{@code zk_uptime} counts milliseconds since the server took its role, not since the process started, so it
  *       resets with each election. The leader's {@code zk_leader_uptime} starts about 0.15 s later, when its quorum has
  *       synced.
@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
  *       {@code zk_synced_non_voting_followers} counts those among them that have no vote.
  *   <li>A single server with {@code standaloneEnabled=false} reports "leading - broadcast" like any leader.
  *   <li>Version 3.5, which an adopted ensemble may run, reports neither {@code zk_peer_state} nor {@code zk_uptime}.
- *       Like later versions, it answers {@code mntr} only while it is serving.
+ *       Like later versions, it responds to {@code mntr} only while it is serving.
  *   <li>A disallowed command gets the response "... is not executed because it is not in the whitelist."
  * </ul>
  */
@@ -45,13 +45,13 @@ final class ServerResponses {
     private static final String NOT_ALLOWED = "is not in the whitelist";
     private static final String NOT_SERVING_STATE = "not serving";
     private static final String READ_ONLY = "read-only";
-    private static final Pattern SOFTWARE = Pattern.compile("(\\d+\\.\\d+\\.\\d+).*", Pattern.DOTALL);
+    private static final Pattern SOFTWARE_VERSION = Pattern.compile("(\\d+\\.\\d+\\.\\d+).*", Pattern.DOTALL);
     private static final Pattern ZXID = Pattern.compile("(?m)^Zxid: 0x([0-9a-f]{1,16})$");
     private static final Pattern MODE = Pattern.compile("(?m)^Mode: ([\\w-]+)$");
     private static final Pattern CONFIG_VERSION = Pattern.compile("(?m)^version=([0-9a-f]{1,16})$");
 
     /** The {@code zk_peer_state} that versions after 3.5 report for a serving server, by role. */
-    private static final Map<String, String> SERVING = Map.of(
+    private static final Map<String, String> SERVING_STATES = Map.of(
             "leader", "leading - broadcast",
             "follower", "following - broadcast",
             "observer", "observing - broadcast");
@@ -91,23 +91,23 @@ final class ServerResponses {
      * Returns an unknown state if the {@code mntr} response is unusable regardless of the other responses; otherwise
      * empty.
      */
-    static Optional<Server> unusable(String mntr) {
-        Optional<Server> refused = refusal("mntr", mntr);
-        if (refused.isPresent() || mntr.contains(NOT_SERVING)) {
-            return refused;
+    static Optional<Server> checkMntr(String mntr) {
+        Optional<Server> rejection = checkRejected("mntr", mntr);
+        if (rejection.isPresent() || mntr.contains(NOT_SERVING)) {
+            return rejection;
         }
-        Map<String, String> values = values(mntr);
+        Map<String, String> values = parseMetrics(mntr);
         String mode = values.get("zk_server_state");
         if ("standalone".equals(mode)) {
-            return unknown("runs in standalone mode: set standaloneEnabled=false");
+            return unknownState("runs in standalone mode: set standaloneEnabled=false");
         }
         String state = values.get("zk_peer_state");
         if (mode == null || (state == null && !mode.equals(READ_ONLY)) || !mntr.endsWith("\n")) {
-            return unknown("mntr response is truncated or not from ZooKeeper 3.5 or later: " + excerpt(mntr));
+            return unknownState("mntr response is truncated or not from ZooKeeper 3.5 or later: " + excerpt(mntr));
         }
         return state == null || PeerState.of(state).isPresent()
                 ? Optional.empty()
-                : unknown("mntr reports an invalid zk_peer_state: " + excerpt(state));
+                : unknownState("mntr reports an invalid zk_peer_state: " + excerpt(state));
     }
 
     /**
@@ -115,69 +115,70 @@ final class ServerResponses {
      * both report that the server is not serving, or they contradict each other. Returns empty if the server is
      * serving, so that {@code conf} has to be read.
      */
-    static Optional<Server> decidedBy(String mntr, String srvr) {
-        Optional<Server> refused = refusal("srvr", srvr);
-        if (refused.isPresent()) {
-            return refused;
+    static Optional<Server> checkServing(String mntr, String srvr) {
+        Optional<Server> rejection = checkRejected("srvr", srvr);
+        if (rejection.isPresent()) {
+            return rejection;
         }
-        Map<String, String> values = values(mntr);
+        Map<String, String> values = parseMetrics(mntr);
         String mode = values.get("zk_server_state");
         Optional<PeerState> state =
                 Optional.ofNullable(values.get("zk_peer_state")).flatMap(PeerState::of);
-        boolean serves = state.filter(PeerState::broadcasts).isPresent();
-        String reported = state.isPresent() ? values.get("zk_peer_state") : mode == null ? NOT_SERVING_STATE : mode;
+        boolean isServing = state.filter(PeerState::broadcasts).isPresent();
+        String reportedState =
+                state.isPresent() ? values.get("zk_peer_state") : mode == null ? NOT_SERVING_STATE : mode;
         if (srvr.contains(NOT_SERVING)) {
-            return serves ? contradiction(reported, NOT_SERVING_STATE) : notServing(reported);
+            return isServing ? contradictionState(reportedState, NOT_SERVING_STATE) : notServingState(reportedState);
         }
-        String srvrMode = mode(srvr);
+        String srvrMode = modeLine(srvr);
         if (READ_ONLY.equals(mode) && srvrMode.equals("Mode: " + READ_ONLY)) {
-            return notServing("no quorum, read-only mode");
+            return notServingState("no quorum, read-only mode");
         }
-        boolean agree = serves && state.get().role().equals(role(mode));
-        return agree
+        boolean isConsistent = isServing && state.get().role().equals(parseRole(mode));
+        return isConsistent
                 ? Optional.empty()
-                : contradiction(mode == null ? reported : reported + " with role " + mode, srvrMode);
+                : contradictionState(mode == null ? reportedState : reportedState + " with role " + mode, srvrMode);
     }
 
-    private static Optional<Server> notServing(String reported) {
+    private static Optional<Server> notServingState(String reportedState) {
         return Optional.of(new Server.NotServing(
-                reported.equals(NOT_SERVING_STATE) ? "leader election or sync in progress" : reported));
+                reportedState.equals(NOT_SERVING_STATE) ? "leader election or sync in progress" : reportedState));
     }
 
     /** Returns the role as {@code srvr} prints it. */
-    private static String mode(String srvr) {
+    private static String modeLine(String srvr) {
         Matcher mode = MODE.matcher(srvr);
         return mode.find() ? mode.group() : excerpt(srvr);
     }
 
-    private static Optional<Server> contradiction(String mntr, String srvr) {
-        return unknown("contradictory responses: mntr reports " + mntr + ", srvr reports " + srvr
+    private static Optional<Server> contradictionState(String mntr, String srvr) {
+        return unknownState("contradictory responses: mntr reports " + mntr + ", srvr reports " + srvr
                 + ". If this persists, see the server's log");
     }
 
-    /** Returns the state of a server for which {@link #decidedBy} returned empty. */
-    static Server serving(String mntr, String srvr, String conf, Instant now) {
+    /** Returns the state of a server for which {@link #checkServing} returned empty. */
+    static Server parseServing(String mntr, String srvr, String conf, Instant now) {
         if (conf.contains(NOT_SERVING)) {
             return new Server.Unknown("contradictory responses: mntr and srvr report a serving server, conf reports"
                     + " not serving; read again in the next reconcile cycle");
         }
-        return refusal("conf", conf).orElseGet(() -> assemble(values(mntr), srvr, conf, now));
+        return checkRejected("conf", conf).orElseGet(() -> buildServingState(parseMetrics(mntr), srvr, conf, now));
     }
 
-    private static Server assemble(Map<String, String> mntr, String srvr, String conf, Instant now) {
+    private static Server buildServingState(Map<String, String> mntr, String srvr, String conf, Instant now) {
         Matcher zxid = ZXID.matcher(srvr);
         Matcher mode = MODE.matcher(srvr);
         Matcher version = CONFIG_VERSION.matcher(conf);
-        Matcher software = SOFTWARE.matcher(mntr.getOrDefault("zk_version", ""));
+        Matcher softwareVersion = SOFTWARE_VERSION.matcher(mntr.getOrDefault("zk_version", ""));
         if (!zxid.find() || !mode.find()) {
             return new Server.Unknown("unexpected srvr response: " + excerpt(srvr));
         }
         if (!version.find()) {
             return new Server.Unknown("conf response has no config version: " + excerpt(conf));
         }
-        Optional<Role> role = role(mntr.get("zk_server_state"));
+        Optional<Role> role = parseRole(mntr.get("zk_server_state"));
         Optional<Duration> uptime = uptime(mntr);
-        if (role.isEmpty() || uptime.isEmpty() || !software.matches()) {
+        if (role.isEmpty() || uptime.isEmpty() || !softwareVersion.matches()) {
             return new Server.Unknown("mntr response has no valid role, zk_uptime or zk_version");
         }
         if (!mode.group(1).equals(mntr.get("zk_server_state"))) {
@@ -193,7 +194,7 @@ final class ServerResponses {
                 count(mntr, "zk_learners"),
                 number(mntr.get("zk_approximate_data_size")).orElse(0L),
                 now.minus(uptime.get()),
-                software.group(1),
+                softwareVersion.group(1),
                 ConfResponse.settings(conf));
     }
 
@@ -202,9 +203,9 @@ final class ServerResponses {
         return response.contains(NOT_ALLOWED);
     }
 
-    private static Optional<Server> refusal(String word, String response) {
+    private static Optional<Server> checkRejected(String word, String response) {
         if (isNotAllowed(response)) {
-            return unknown("command " + word + " is disabled: add it to 4lw.commands.whitelist");
+            return unknownState("command " + word + " is disabled: add it to 4lw.commands.whitelist");
         }
         return response.isBlank()
                 ? Optional.of(new Server.Unknown(
@@ -212,11 +213,11 @@ final class ServerResponses {
                 : Optional.empty();
     }
 
-    private static Optional<Server> unknown(String detail) {
+    private static Optional<Server> unknownState(String detail) {
         return Optional.of(new Server.Unknown(detail));
     }
 
-    private static Optional<Role> role(String mode) {
+    private static Optional<Role> parseRole(String mode) {
         return switch (mode) {
             case "leader" -> Optional.of(Role.LEADER);
             case "follower" -> Optional.of(Role.FOLLOWER);
@@ -229,8 +230,9 @@ final class ServerResponses {
         if (isVersion35(mntr.getOrDefault("zk_version", ""))) {
             return Optional.of(Duration.ZERO);
         }
-        String asLeader = mntr.get("zk_leader_uptime");
-        return number(asLeader != null ? asLeader : mntr.get("zk_uptime")).map(Duration::ofMillis);
+        String leaderUptime = mntr.get("zk_leader_uptime");
+        return number(leaderUptime != null ? leaderUptime : mntr.get("zk_uptime"))
+                .map(Duration::ofMillis);
     }
 
     private static int count(Map<String, String> mntr, String key) {
@@ -246,7 +248,7 @@ final class ServerResponses {
                 : Optional.empty();
     }
 
-    private static Map<String, String> values(String mntr) {
+    private static Map<String, String> parseMetrics(String mntr) {
         Map<String, String> values = new HashMap<>();
         mntr.lines().forEach(line -> {
             int tab = line.indexOf('\t');
@@ -255,8 +257,8 @@ final class ServerResponses {
             }
         });
         String mode = values.getOrDefault("zk_server_state", "");
-        if (isVersion35(values.getOrDefault("zk_version", "")) && SERVING.containsKey(mode)) {
-            values.putIfAbsent("zk_peer_state", SERVING.get(mode));
+        if (isVersion35(values.getOrDefault("zk_version", "")) && SERVING_STATES.containsKey(mode)) {
+            values.putIfAbsent("zk_peer_state", SERVING_STATES.get(mode));
         }
         return values;
     }

@@ -50,17 +50,17 @@ final class ServerSession implements AutoCloseable {
      */
     static ServerSession open(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
-        ServerSession plain = connect(server, Optional.empty(), deadline);
-        boolean served = false;
+        ServerSession digestSession = connect(server, Optional.empty(), deadline);
+        boolean isAccepted = false;
         try {
-            plain.authenticate(passwords);
-            served = plain.isServed();
+            digestSession.authenticate(passwords);
+            isAccepted = digestSession.isAuthenticationAccepted();
         } finally {
-            if (!served) {
-                plain.close();
+            if (!isAccepted) {
+                digestSession.close();
             }
         }
-        return served ? plain : openBySasl(server, passwords, deadline);
+        return isAccepted ? digestSession : openWithSasl(server, passwords, deadline);
     }
 
     /**
@@ -70,11 +70,11 @@ final class ServerSession implements AutoCloseable {
      */
     static void logIn(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
-        openBySasl(server, passwords, deadline).close();
+        openWithSasl(server, passwords, deadline).close();
     }
 
     /** A server closes a session that offers a wrong SASL password, so each password is tried in a new session. */
-    private static ServerSession openBySasl(HostPort server, List<String> passwords, long deadline)
+    private static ServerSession openWithSasl(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
         for (String password : passwords) {
             ServerSession session = connect(server, Optional.of(new SaslLogin(password)), deadline);
@@ -89,35 +89,35 @@ final class ServerSession implements AutoCloseable {
 
     private static ServerSession connect(HostPort server, Optional<SaslLogin> login, long deadline)
             throws IOException, InterruptedException {
-        Set<KeeperState> awaited = login.isPresent()
+        Set<KeeperState> expectedStates = login.isPresent()
                 ? EnumSet.of(KeeperState.SaslAuthenticated, KeeperState.AuthFailed)
                 : EnumSet.of(KeeperState.SyncConnected);
-        CountDownLatch connected = new CountDownLatch(1);
+        CountDownLatch connectedLatch = new CountDownLatch(1);
         Watcher watcher = event -> {
-            if (awaited.contains(event.getState())) {
-                connected.countDown();
+            if (expectedStates.contains(event.getState())) {
+                connectedLatch.countDown();
             }
         };
-        ServerSession session = new ServerSession(client(server, login, watcher, deadline), login, deadline);
-        boolean open = false;
+        ServerSession session = new ServerSession(createClient(server, login, watcher, deadline), login, deadline);
+        boolean isOpen = false;
         try {
-            open = connected.await(millisUntil(deadline), TimeUnit.MILLISECONDS);
+            isOpen = connectedLatch.await(millisUntil(deadline), TimeUnit.MILLISECONDS);
         } finally {
-            if (!open) {
+            if (!isOpen) {
                 session.close();
             }
         }
-        if (!open) {
+        if (!isOpen) {
             throw new IOException("session not established before the deadline");
         }
         return session;
     }
 
-    private static ZooKeeperAdmin client(HostPort server, Optional<SaslLogin> login, Watcher watcher, long deadline)
-            throws IOException {
+    private static ZooKeeperAdmin createClient(
+            HostPort server, Optional<SaslLogin> login, Watcher watcher, long deadline) throws IOException {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
-        // Without this timeout, a call waits forever for a server that does not answer.
+        // Without this timeout, a call waits forever for a server that does not respond.
         config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(Math.max(1, millisUntil(deadline))));
         // Let the server decide what is too large, because the ensemble's jute.maxbuffer may exceed the client's
         // default.
@@ -127,18 +127,20 @@ final class ServerSession implements AutoCloseable {
         }
         login.ifPresent(sasl -> sasl.configure(config));
         Thread thread = Thread.currentThread();
-        ClassLoader previous = thread.getContextClassLoader();
+        ClassLoader previousLoader = thread.getContextClassLoader();
         // The client's threads inherit this class loader, and use it to load the login module.
         thread.setContextClassLoader(ServerSession.class.getClassLoader());
         try {
             return new ZooKeeperAdmin(server.toString(), SESSION_MILLIS, watcher, config);
         } finally {
-            thread.setContextClassLoader(previous);
+            thread.setContextClassLoader(previousLoader);
         }
     }
 
-    /** Whether the server accepts this session's authentication. A rejection shows only on the first request. */
-    private boolean isServed() throws InterruptedException {
+    /**
+     * Whether the server accepts this session's authentication. A rejection only becomes visible on the first request.
+     */
+    private boolean isAuthenticationAccepted() throws InterruptedException {
         try {
             client.exists("/", false);
             return true;
@@ -149,14 +151,14 @@ final class ServerSession implements AutoCloseable {
 
     /** Waits until the server has caught up with everything that the leader has committed. */
     void sync(String path) throws KeeperException, InterruptedException, IOException {
-        CountDownLatch done = new CountDownLatch(1);
+        CountDownLatch completionLatch = new CountDownLatch(1);
         AtomicInteger code = new AtomicInteger();
-        AsyncCallback.VoidCallback callback = (result, at, context) -> {
+        AsyncCallback.VoidCallback callback = (result, syncedPath, context) -> {
             code.set(result);
-            done.countDown();
+            completionLatch.countDown();
         };
         client.sync(path, callback, null);
-        if (!done.await(millisUntil(deadline), TimeUnit.MILLISECONDS)) {
+        if (!completionLatch.await(millisUntil(deadline), TimeUnit.MILLISECONDS)) {
             throw new IOException("sync with the leader not completed before the deadline");
         }
         if (code.get() != Code.OK.intValue()) {
@@ -201,8 +203,8 @@ final class ServerSession implements AutoCloseable {
     }
 
     /** Returns the sequence counters of a restore, to be compared and advanced in this session. */
-    SequenceNumbers sequenceNumbers(boolean write, Consumer<String> advanced, Consumer<String> leftBehind) {
-        return new SequenceNumbers(client, write, advanced, leftBehind);
+    SequenceNumbers sequenceNumbers(boolean shouldWrite, Consumer<String> onAdvanced, Consumer<String> onSkipped) {
+        return new SequenceNumbers(client, shouldWrite, onAdvanced, onSkipped);
     }
 
     /** Returns the number of znodes in a subtree, including its root. */
@@ -224,13 +226,13 @@ final class ServerSession implements AutoCloseable {
     /**
      * Changes the membership.
      *
-     * @param from the version that the committed membership must have
+     * @param expectedVersion the version that the committed membership must have
      */
-    void reconfigure(ReconfigRequest change, long from) throws KeeperException, InterruptedException {
+    void reconfigure(ReconfigRequest change, long expectedVersion) throws KeeperException, InterruptedException {
         if (change instanceof ReconfigRequest.Whole whole) {
-            client.reconfigure(null, null, whole.members(), from, null);
+            client.reconfigure(null, null, whole.members(), expectedVersion, null);
         } else if (change instanceof ReconfigRequest.Incremental incremental) {
-            client.reconfigure(incremental.joining(), incremental.leaving(), null, from, null);
+            client.reconfigure(incremental.joining(), incremental.leaving(), null, expectedVersion, null);
         }
     }
 

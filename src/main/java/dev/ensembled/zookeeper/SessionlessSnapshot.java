@@ -25,15 +25,15 @@ import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
 
 /**
- * Streams a compressed snapshot without its sessions and their ephemeral znodes. A server that starts from it answers
- * every earlier client with "session expired" (docs/invariants.md, rule 15). The optional trailing sections are dropped
- * too, so that any server can read the result.
+ * Streams a compressed snapshot without its sessions and their ephemeral znodes. A server that starts from the result
+ * responds to every earlier client with "session expired" (docs/invariants.md, rule 15). The optional trailing sections
+ * are dropped too, so that any server can read the result.
  *
  * <p>The snapshot is rewritten one znode at a time, so memory use does not depend on its size. The same file always
  * yields the same bytes. The last bytes are returned only after the whole file has passed its checks. Not thread-safe.
  */
 public final class SessionlessSnapshot extends InputStream {
-    private static final int BUFFER = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     /** The size of the checksum and the string "/" that follow each section of the file. */
     private static final int SEAL_BYTES = Long.BYTES + Integer.BYTES + 1;
@@ -42,16 +42,16 @@ public final class SessionlessSnapshot extends InputStream {
     private static final int DIGEST_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     private final InputStream file;
-    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream outputBuffer = new ByteArrayOutputStream();
     /**
      * The sessions of servers with an id above 127, whose session ids are negative. Other negative owners mark
      * containers and TTL znodes.
      */
     private final Set<Long> negativeSessions = new HashSet<>();
 
-    private InputStream ready = InputStream.nullInputStream();
-    private Part next = this::head;
-    private BufferedInputStream plain;
+    private InputStream pendingOutput = InputStream.nullInputStream();
+    private Part nextPart = this::copyHeader;
+    private BufferedInputStream decompressedInput;
     private CheckedInputStream source;
     private CheckedOutputStream target;
     private InputArchive in;
@@ -73,32 +73,32 @@ public final class SessionlessSnapshot extends InputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(single[0]);
+        byte[] singleByte = new byte[1];
+        return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
     }
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-        while (ready.available() == 0 && next != null) {
+        while (pendingOutput.available() == 0 && nextPart != null) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("interrupted while reading the backup");
             }
-            next = next.rewrite();
-            if (written.size() > 0) {
-                ready = new ByteArrayInputStream(written.toByteArray());
-                written.reset();
+            nextPart = nextPart.rewrite();
+            if (outputBuffer.size() > 0) {
+                pendingOutput = new ByteArrayInputStream(outputBuffer.toByteArray());
+                outputBuffer.reset();
             }
         }
-        return length == 0 ? 0 : ready.read(buffer, offset, length);
+        return length == 0 ? 0 : pendingOutput.read(buffer, offset, length);
     }
 
-    private Part head() throws IOException {
-        plain = new BufferedInputStream(new GZIPInputStream(file, BUFFER), BUFFER);
-        source = new CheckedInputStream(plain, new Adler32());
+    private Part copyHeader() throws IOException {
+        decompressedInput = new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES);
+        source = new CheckedInputStream(decompressedInput, new Adler32());
         in = new BinaryInputArchive(
                 new DataInputStream(source), SnapshotZnodes.MAX_RECORD_BYTES, SnapshotZnodes.MAX_RECORD_BYTES);
         target = new CheckedOutputStream(
-                new BufferedOutputStream(new QuickGzip(written, BUFFER), BUFFER), new Adler32());
+                new BufferedOutputStream(new QuickGzip(outputBuffer, BUFFER_BYTES), BUFFER_BYTES), new Adler32());
         out = BinaryOutputArchive.getArchive(target);
 
         FileHeader header = new FileHeader();
@@ -115,37 +115,37 @@ public final class SessionlessSnapshot extends InputStream {
             }
         }
         out.writeInt(0, "count");
-        int lists = in.readInt("map");
-        out.writeInt(lists, "map");
-        return () -> acls(lists);
+        int aclCount = in.readInt("map");
+        out.writeInt(aclCount, "map");
+        return () -> copyAcls(aclCount);
     }
 
-    private Part acls(int remaining) throws IOException {
+    private Part copyAcls(int remaining) throws IOException {
         if (remaining <= 0) {
-            return this::znode;
+            return this::copyZnode;
         }
         out.writeLong(in.readLong("long"), "long");
-        int entries = in.readInt("acls");
-        out.writeInt(entries, "acls");
-        for (int entry = 0; entry < entries; entry++) {
+        int entryCount = in.readInt("acls");
+        out.writeInt(entryCount, "acls");
+        for (int entry = 0; entry < entryCount; entry++) {
             ACL acl = new ACL();
             acl.deserialize(in, "acl");
             acl.serialize(out, "acl");
         }
-        return () -> acls(remaining - 1);
+        return () -> copyAcls(remaining - 1);
     }
 
     /**
      * Copies one znode, unless it is ephemeral. Its parent needs no change: the stored cversion counts only created
      * children, so sequence numbers continue.
      */
-    private Part znode() throws IOException {
+    private Part copyZnode() throws IOException {
         String path = in.readString("path");
         if (SnapshotZnodes.END.equals(path)) {
             out.writeString(path, "path");
             SnapStream.checkSealIntegrity(source, in);
             SnapStream.sealStream(target, out);
-            return this::tail;
+            return this::skipTrailer;
         }
         byte[] data = in.readBuffer("data");
         long acl = in.readLong("acl");
@@ -158,7 +158,7 @@ public final class SessionlessSnapshot extends InputStream {
             out.writeLong(acl, "acl");
             stat.serialize(out, "statpersisted");
         }
-        return this::znode;
+        return this::copyZnode;
     }
 
     /**
@@ -166,10 +166,10 @@ public final class SessionlessSnapshot extends InputStream {
      * server expects these sections according to its own settings, and rejects a file with different ones. It always
      * accepts a file with none.
      */
-    private Part tail() throws IOException {
-        for (int section : new int[] {DIGEST_BYTES, Long.BYTES}) {
-            if (hasRemaining(section + SEAL_BYTES)) {
-                source.readNBytes(section);
+    private Part skipTrailer() throws IOException {
+        for (int sectionBytes : new int[] {DIGEST_BYTES, Long.BYTES}) {
+            if (hasRemaining(sectionBytes + SEAL_BYTES)) {
+                source.readNBytes(sectionBytes);
                 SnapStream.checkSealIntegrity(source, in);
             }
         }
@@ -182,15 +182,15 @@ public final class SessionlessSnapshot extends InputStream {
     }
 
     private boolean hasRemaining(int bytes) throws IOException {
-        plain.mark(bytes);
-        int found = plain.readNBytes(bytes).length;
-        plain.reset();
-        return found == bytes;
+        decompressedInput.mark(bytes);
+        int availableBytes = decompressedInput.readNBytes(bytes).length;
+        decompressedInput.reset();
+        return availableBytes == bytes;
     }
 
     @Override
     public void close() throws IOException {
-        next = () -> {
+        nextPart = () -> {
             throw new IOException("the snapshot is closed");
         };
         try (file) {

@@ -41,14 +41,14 @@ public final class SnapshotRequest {
     /** The AdminServer's port, unless {@code admin.serverPort} overrides it. */
     public static final int DEFAULT_PORT = 8080;
 
-    private static final String OR_WITHOUT_SNAPSHOT =
+    private static final String SKIP_SNAPSHOT_HINT =
             ", or set admin.enableServer to false in spec.config to upgrade without a snapshot";
 
-    private static final String RESTART_FIRST =
+    private static final String RESTART_HINT =
             "An AdminServer reads its settings and its certificate only when it starts: go back to the previous spec.version, have"
                     + " every server restarted, for example by a higher spec.credentials.rotation, and change spec.version after that";
 
-    private final Duration connect;
+    private final Duration connectTimeout;
     private final Duration deadline;
 
     /**
@@ -62,10 +62,10 @@ public final class SnapshotRequest {
     /**
      * Creates an instance with custom timeouts.
      *
-     * @param connect the timeout for connecting, including the TLS handshake
+     * @param connectTimeout the timeout for connecting, including the TLS handshake
      */
-    SnapshotRequest(Duration connect, Duration deadline) {
-        this.connect = connect;
+    SnapshotRequest(Duration connectTimeout, Duration deadline) {
+        this.connectTimeout = connectTimeout;
         this.deadline = deadline;
     }
 
@@ -79,29 +79,29 @@ public final class SnapshotRequest {
      * @throws RetryLaterException if the server did not finish in time
      */
     public Outcome take(HostPort adminServer, List<String> passwords) {
-        Outcome outcome = blocked(adminServer, "no password of the super user is available");
+        Outcome outcome = blockedOutcome(adminServer, "no password of the super user is available");
         for (String password : passwords) {
             try {
-                HttpResponse<InputStream> response = send(client(adminServer), adminServer, password);
-                outcome = outcome(adminServer, response);
-                if (!rejectsPassword(response.statusCode())) {
+                HttpResponse<InputStream> response = send(createClient(adminServer), adminServer, password);
+                outcome = toOutcome(adminServer, response);
+                if (!isPasswordRejected(response.statusCode())) {
                     return outcome;
                 }
             } catch (HttpConnectTimeoutException | ConnectException e) {
-                return blocked(
+                return blockedOutcome(
                         adminServer,
-                        "no AdminServer is listening: set admin.enableServer to true" + OR_WITHOUT_SNAPSHOT);
+                        "no AdminServer is listening: set admin.enableServer to true" + SKIP_SNAPSHOT_HINT);
             } catch (SSLException e) {
-                return blocked(
+                return blockedOutcome(
                         adminServer,
-                        "the TLS handshake failed (" + e.getMessage() + "). " + RESTART_FIRST + OR_WITHOUT_SNAPSHOT);
+                        "the TLS handshake failed (" + e.getMessage() + "). " + RESTART_HINT + SKIP_SNAPSHOT_HINT);
             } catch (HttpTimeoutException e) {
                 throw new RetryLaterException("snapshot by " + adminServer + " not written before the deadline", e);
             } catch (IOException e) {
-                return blocked(
+                return blockedOutcome(
                         adminServer,
                         "the request failed (" + e.getMessage() + ") and is retried. If the server still requires TLS: "
-                                + RESTART_FIRST + OR_WITHOUT_SNAPSHOT);
+                                + RESTART_HINT + SKIP_SNAPSHOT_HINT);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RetryLaterException("snapshot request to " + adminServer + " was interrupted", e);
@@ -111,23 +111,23 @@ public final class SnapshotRequest {
     }
 
     /** Creates a client for a single request, because snapshots are rare and each ensemble has its own CAs. */
-    private HttpClient client(HostPort adminServer) throws IOException {
+    private HttpClient createClient(HostPort adminServer) throws IOException {
         HttpClient.Builder client = HttpClient.newBuilder()
-                .connectTimeout(connect)
+                .connectTimeout(connectTimeout)
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER);
         if (adminServer.tls().isPresent()) {
-            client.sslContext(context(adminServer.tls().get()));
+            client.sslContext(createSslContext(adminServer.tls().get()));
         }
         return client.build();
     }
 
-    private static SSLContext context(TlsAccess access) throws IOException {
-        byte[] own = access.own().orElse("").getBytes(StandardCharsets.US_ASCII);
-        byte[] authorities = access.accepted().getBytes(StandardCharsets.US_ASCII);
+    private static SSLContext createSslContext(TlsAccess access) throws IOException {
+        byte[] clientPem = access.own().orElse("").getBytes(StandardCharsets.US_ASCII);
+        byte[] caPem = access.accepted().getBytes(StandardCharsets.US_ASCII);
         try {
             return new ServerCertificate(
-                            PemText.certificates(own), PemText.privateKey(own), PemText.certificates(authorities))
+                            PemText.certificates(clientPem), PemText.privateKey(clientPem), PemText.certificates(caPem))
                     .contextOfClient();
         } catch (UnusableCertificateException e) {
             throw new IOException("the certificate of the servers " + e.getMessage(), e);
@@ -149,43 +149,43 @@ public final class SnapshotRequest {
         return response;
     }
 
-    private static Outcome outcome(HostPort adminServer, HttpResponse<InputStream> response) {
+    private static Outcome toOutcome(HostPort adminServer, HttpResponse<InputStream> response) {
         return switch (response.statusCode()) {
             case 200 ->
                 response.headers().firstValue("last_zxid").isPresent()
                         ? new Outcome.Applied()
-                        : blocked(
+                        : blockedOutcome(
                                 adminServer,
                                 "the server is not serving, or its version does not support the snapshot command: wait"
-                                        + OR_WITHOUT_SNAPSHOT);
+                                        + SKIP_SNAPSHOT_HINT);
             case 401, 403 ->
-                blocked(
+                blockedOutcome(
                         adminServer,
                         "the server does not accept the super user's password: restore the Secret that its digest was generated from"
-                                + OR_WITHOUT_SNAPSHOT);
+                                + SKIP_SNAPSHOT_HINT);
             case 404 ->
-                blocked(
+                blockedOutcome(
                         adminServer,
                         "the AdminServer has no such command URL: set admin.enableServer to true, and admin.commandURL to /commands"
-                                + OR_WITHOUT_SNAPSHOT);
-            case 429 -> blocked(adminServer, "the server limits the rate of snapshots; the request is retried");
+                                + SKIP_SNAPSHOT_HINT);
+            case 429 -> blockedOutcome(adminServer, "the server limits the rate of snapshots; the request is retried");
             case 503 ->
-                blocked(
+                blockedOutcome(
                         adminServer,
-                        "the snapshot command is disabled: set admin.snapshot.enabled to true" + OR_WITHOUT_SNAPSHOT);
+                        "the snapshot command is disabled: set admin.snapshot.enabled to true" + SKIP_SNAPSHOT_HINT);
             default ->
-                blocked(
+                blockedOutcome(
                         adminServer,
                         "the server responded with HTTP status " + response.statusCode()
                                 + ": see its log for the reason, and check its disk space");
         };
     }
 
-    private static boolean rejectsPassword(int status) {
+    private static boolean isPasswordRejected(int status) {
         return status == 401 || status == 403;
     }
 
-    private static Outcome blocked(HostPort adminServer, String reason) {
+    private static Outcome blockedOutcome(HostPort adminServer, String reason) {
         return new Outcome.Blocked(Gate.SNAPSHOT, "snapshot by " + adminServer + ": " + reason);
     }
 }

@@ -35,7 +35,7 @@ final class SnapshotZnodes implements Closeable {
     static final int MAX_RECORD_BYTES = 256 * 1024 * 1024;
 
     /** The id of the open ACL, which grants all permissions to everyone. The snapshot does not list it. */
-    private static final long OPEN = -1;
+    private static final long OPEN_ACL_ID = -1;
 
     /** The path that follows the last znode. */
     static final String END = "/";
@@ -43,7 +43,7 @@ final class SnapshotZnodes implements Closeable {
     private final CheckedInputStream content;
     private final InputArchive archive;
     private final Map<Long, List<ACL>> acls = new HashMap<>();
-    private boolean ended;
+    private boolean isExhausted;
 
     /**
      * Opens a snapshot and reads its header.
@@ -62,7 +62,7 @@ final class SnapshotZnodes implements Closeable {
             archive.readLong("id");
             archive.readInt("timeout");
         }
-        for (int lists = archive.readInt("map"); lists > 0; lists--) {
+        for (int aclCount = archive.readInt("map"); aclCount > 0; aclCount--) {
             acls.put(archive.readLong("long"), readAcl());
         }
     }
@@ -83,12 +83,12 @@ final class SnapshotZnodes implements Closeable {
      * @throws IOException also on a checksum mismatch, which is detected only at the end of the file
      */
     Optional<StoredZnode> next() throws IOException {
-        if (ended) {
+        if (isExhausted) {
             return Optional.empty();
         }
         String path = archive.readString("path");
         if (path.equals(END)) {
-            ended = true;
+            isExhausted = true;
             SnapStream.checkSealIntegrity(content, archive);
             // Read to the end, where the gzip stream and the backup destination verify their checksums.
             content.transferTo(OutputStream.nullOutputStream());
@@ -98,7 +98,7 @@ final class SnapshotZnodes implements Closeable {
         long acl = archive.readLong("acl");
         StatPersisted stat = new StatPersisted();
         stat.deserialize(archive, "statpersisted");
-        List<ACL> entries = acl == OPEN ? Ids.OPEN_ACL_UNSAFE : acls.get(acl);
+        List<ACL> entries = acl == OPEN_ACL_ID ? Ids.OPEN_ACL_UNSAFE : acls.get(acl);
         if (entries == null) {
             throw new IOException("the snapshot has no ACL " + acl + ", which " + path + " needs");
         }

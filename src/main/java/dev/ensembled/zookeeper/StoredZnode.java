@@ -14,7 +14,7 @@ import org.apache.zookeeper.server.EphemeralType;
  */
 @SuppressWarnings("ArrayRecordComponent") // Znodes are never compared, and copying the data would double its memory
 record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long counter) {
-    private static final long TTL = 0xff0000;
+    private static final long TTL_MARKER = 0xff0000;
 
     /**
      * Returns the create mode. {@link EphemeralType#get} is not used, because it depends on this process's settings
@@ -27,7 +27,7 @@ record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long cou
         if (owner == EphemeralType.CONTAINER_EPHEMERAL_OWNER) {
             return CreateMode.CONTAINER;
         }
-        return owner >>> 40 == TTL ? CreateMode.PERSISTENT_WITH_TTL : CreateMode.EPHEMERAL;
+        return owner >>> 40 == TTL_MARKER ? CreateMode.PERSISTENT_WITH_TTL : CreateMode.EPHEMERAL;
     }
 
     long ttlMillis() {

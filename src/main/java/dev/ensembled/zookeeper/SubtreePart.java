@@ -39,6 +39,7 @@ public record SubtreePart(String path, boolean create, boolean overwrite) {
     }
 
     private static boolean isReserved(String znode) {
-        return RESERVED.stream().anyMatch(top -> znode.equals(top) || znode.startsWith(top + "/"));
+        return RESERVED.stream()
+                .anyMatch(reservedRoot -> znode.equals(reservedRoot) || znode.startsWith(reservedRoot + "/"));
     }
 }

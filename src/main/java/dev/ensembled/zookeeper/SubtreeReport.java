@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How a subtree of a backup compares with an ensemble, and what was written.
+ * How a subtree of a backup compares with an ensemble, and what was restored.
  *
  * @param total the number of znodes in the subtree; 0 while they are being counted
  * @param compared how many of them have been compared

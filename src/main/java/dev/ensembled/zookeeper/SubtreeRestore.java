@@ -43,19 +43,19 @@ public final class SubtreeRestore {
 
     private static final int BATCH_BYTES = 4 * 1024 * 1024;
 
-    private static final Set<Code> CHANGED =
+    private static final Set<Code> CONFLICT_CODES =
             EnumSet.of(Code.NODEEXISTS, Code.NONODE, Code.BADVERSION, Code.NOCHILDRENFOREPHEMERALS);
-    private static final Set<Code> REFUSED = EnumSet.of(Code.INVALIDACL, Code.NOAUTH, Code.QUOTAEXCEEDED);
+    private static final Set<Code> REJECTION_CODES = EnumSet.of(Code.INVALIDACL, Code.NOAUTH, Code.QUOTAEXCEEDED);
 
     private final Source snapshot;
     private final SubtreePart part;
     private final Consumer<SubtreeReport> progress;
-    private final Map<Finding, Found> found = new EnumMap<>(Finding.class);
+    private final Map<Finding, Found> findings = new EnumMap<>(Finding.class);
     private Found counters = Found.NONE;
-    private boolean withTtl = true;
-    private long total;
-    private long compared;
-    private long inBoth;
+    private boolean supportsTtl = true;
+    private long totalCount;
+    private long comparedCount;
+    private long commonCount;
 
     /** Opens the snapshot, from the beginning each time. */
     public interface Source {
@@ -80,28 +80,28 @@ public final class SubtreeRestore {
      * @throws IOException with a message for the user
      */
     public SubtreeReport run(HostPort server, List<String> passwords) throws IOException, InterruptedException {
-        total = count();
-        if (total == 0) {
+        totalCount = countBackupZnodes();
+        if (totalCount == 0) {
             throw new IOException("the backup has no znode " + part.path());
         }
         try (ServerSession session =
                 ServerSession.open(server, passwords, System.nanoTime() + CONNECT_TIMEOUT.toNanos())) {
             session.sync(part.path());
-            long liveCount = liveCount(session);
+            long liveCount = countLiveZnodes(session);
             compareAll(session);
-            found.put(Finding.ONLY_TODAY, new Found(Math.max(0, liveCount - inBoth), List.of()));
-            return report(true);
+            findings.put(Finding.ONLY_TODAY, new Found(Math.max(0, liveCount - commonCount), List.of()));
+            return buildReport(true);
         } catch (KeeperException e) {
             throw new IOException(
                     KeeperErrors.describe(e) + ". Nothing was deleted; repeat the command to continue", e);
         }
     }
 
-    private long count() throws IOException {
+    private long countBackupZnodes() throws IOException {
         long count = 0;
         try (SnapshotZnodes znodes = new SnapshotZnodes(snapshot.open())) {
-            for (Optional<StoredZnode> next = znodes.next(); next.isPresent(); next = znodes.next()) {
-                count += part.contains(next.get().path()) ? 1 : 0;
+            for (Optional<StoredZnode> nextZnode = znodes.next(); nextZnode.isPresent(); nextZnode = znodes.next()) {
+                count += part.contains(nextZnode.get().path()) ? 1 : 0;
             }
         }
         return count;
@@ -109,28 +109,30 @@ public final class SubtreeRestore {
 
     private void compareAll(ServerSession session) throws IOException, InterruptedException, KeeperException {
         try (SnapshotZnodes znodes = new SnapshotZnodes(snapshot.open())) {
-            SequenceNumbers numbers = session.sequenceNumbers(
-                    part.create(), path -> counters = counters.and(path), path -> add(Finding.LOW_NUMBERS, path));
+            SequenceNumbers sequenceNumbers = session.sequenceNumbers(
+                    part.create(),
+                    path -> counters = counters.and(path),
+                    path -> addFinding(Finding.LOW_NUMBERS, path));
             List<StoredZnode> batch = new ArrayList<>();
             int bytes = 0;
-            for (Optional<StoredZnode> next = znodes.next(); next.isPresent(); next = znodes.next()) {
-                StoredZnode znode = next.get();
+            for (Optional<StoredZnode> nextZnode = znodes.next(); nextZnode.isPresent(); nextZnode = znodes.next()) {
+                StoredZnode znode = nextZnode.get();
                 if (part.contains(znode.path()) || part.hasAncestor(znode.path())) {
                     batch.add(znode);
                     bytes += znode.size();
                 }
                 if (batch.size() == BATCH_SIZE || bytes > BATCH_BYTES) {
-                    compare(session, batch, numbers);
+                    compare(session, batch, sequenceNumbers);
                     batch.clear();
                     bytes = 0;
                 }
             }
-            compare(session, batch, numbers);
-            numbers.end();
+            compare(session, batch, sequenceNumbers);
+            sequenceNumbers.finish();
         }
     }
 
-    private long liveCount(ServerSession session) throws KeeperException, InterruptedException {
+    private long countLiveZnodes(ServerSession session) throws KeeperException, InterruptedException {
         long liveCount = session.count(part.path());
         for (String reserved : SubtreePart.RESERVED) {
             liveCount -= part.path().equals("/") ? session.count(reserved) : 0;
@@ -138,98 +140,105 @@ public final class SubtreeRestore {
         return liveCount;
     }
 
-    private void compare(ServerSession session, List<StoredZnode> znodes, SequenceNumbers numbers)
+    private void compare(ServerSession session, List<StoredZnode> znodes, SequenceNumbers sequenceNumbers)
             throws IOException, InterruptedException, KeeperException {
-        List<StoredZnode> persistent = new ArrayList<>();
+        List<StoredZnode> persistentZnodes = new ArrayList<>();
         for (StoredZnode znode : znodes) {
             if (znode.mode() == CreateMode.EPHEMERAL) {
-                add(Finding.OF_SESSIONS, znode.path());
+                addFinding(Finding.OF_SESSIONS, znode.path());
             } else {
-                persistent.add(znode);
+                persistentZnodes.add(znode);
             }
         }
-        ZnodeBatch batch = session.batch(persistent);
+        ZnodeBatch batch = session.batch(persistentZnodes);
         batch.read();
-        List<Entry> missing = new ArrayList<>();
-        List<Entry> different = new ArrayList<>();
+        List<Entry> missingEntries = new ArrayList<>();
+        List<Entry> differingEntries = new ArrayList<>();
         for (Entry entry : batch.entries()) {
             String path = entry.stored().path();
             if (!entry.exists()) {
-                missing.add(entry);
+                missingEntries.add(entry);
             } else if (part.contains(path)) {
-                inBoth++;
+                commonCount++;
                 if (entry.isEphemeral()) {
-                    add(Finding.OF_SESSIONS, path);
+                    addFinding(Finding.OF_SESSIONS, path);
                 } else if (entry.hasSameData() && entry.hasSameAcl()) {
-                    add(Finding.SAME, path);
+                    addFinding(Finding.SAME, path);
                 } else {
-                    different.add(entry);
+                    differingEntries.add(entry);
                 }
             }
         }
-        create(batch, missing);
-        overwrite(batch, different);
+        create(batch, missingEntries);
+        overwrite(batch, differingEntries);
         for (Entry entry : batch.entries()) {
-            numbers.next(entry);
+            sequenceNumbers.process(entry);
         }
-        compared += znodes.stream().filter(znode -> part.contains(znode.path())).count();
-        progress.accept(report(false));
+        comparedCount +=
+                znodes.stream().filter(znode -> part.contains(znode.path())).count();
+        progress.accept(buildReport(false));
     }
 
-    private void create(ZnodeBatch batch, List<Entry> missing)
+    private void create(ZnodeBatch batch, List<Entry> missingEntries)
             throws IOException, InterruptedException, KeeperException {
         if (!part.create()) {
-            missing.forEach(entry -> add(Finding.MISSING, entry.stored().path()));
+            missingEntries.forEach(
+                    entry -> addFinding(Finding.MISSING, entry.stored().path()));
             return;
         }
-        batch.create(missing, withTtl);
-        if (missing.stream().anyMatch(entry -> entry.written() == Code.UNIMPLEMENTED)) {
-            withTtl = false;
+        batch.create(missingEntries, supportsTtl);
+        if (missingEntries.stream().anyMatch(entry -> entry.writeResult() == Code.UNIMPLEMENTED)) {
+            supportsTtl = false;
             // The descendants of a znode that was not created have failed too.
             batch.create(
-                    missing.stream().filter(entry -> entry.written() != Code.OK).toList(), false);
+                    missingEntries.stream()
+                            .filter(entry -> entry.writeResult() != Code.OK)
+                            .toList(),
+                    false);
         }
-        for (Entry entry : missing) {
-            if (written(entry, Finding.CREATED) && entry.stored().mode().isTTL() && !withTtl) {
-                add(Finding.WITHOUT_TTL, entry.stored().path());
+        for (Entry entry : missingEntries) {
+            if (recordWriteResult(entry, Finding.CREATED)
+                    && entry.stored().mode().isTTL()
+                    && !supportsTtl) {
+                addFinding(Finding.WITHOUT_TTL, entry.stored().path());
             }
         }
     }
 
-    private void overwrite(ZnodeBatch batch, List<Entry> different)
+    private void overwrite(ZnodeBatch batch, List<Entry> differingEntries)
             throws IOException, InterruptedException, KeeperException {
         if (part.overwrite()) {
-            batch.overwrite(different);
+            batch.overwrite(differingEntries);
         }
-        for (Entry entry : different) {
+        for (Entry entry : differingEntries) {
             if (part.overwrite()) {
-                written(entry, Finding.OVERWRITTEN);
+                recordWriteResult(entry, Finding.OVERWRITTEN);
             } else {
-                add(Finding.DIFFERENT, entry.stored().path());
+                addFinding(Finding.DIFFERENT, entry.stored().path());
             }
         }
     }
 
-    private boolean written(Entry entry, Finding success) throws KeeperException {
-        Code code = entry.written();
+    private boolean recordWriteResult(Entry entry, Finding successFinding) throws KeeperException {
+        Code code = entry.writeResult();
         String path = entry.stored().path();
         if (code == Code.OK) {
-            add(success, path);
-        } else if (CHANGED.contains(code)) {
-            add(Finding.CHANGED, path);
-        } else if (REFUSED.contains(code)) {
-            add(Finding.REFUSED, path + " (" + code + ")");
+            addFinding(successFinding, path);
+        } else if (CONFLICT_CODES.contains(code)) {
+            addFinding(Finding.CHANGED, path);
+        } else if (REJECTION_CODES.contains(code)) {
+            addFinding(Finding.REFUSED, path + " (" + code + ")");
         } else {
             throw KeeperException.create(code, path);
         }
         return code == Code.OK;
     }
 
-    private void add(Finding finding, String path) {
-        found.put(finding, found.getOrDefault(finding, Found.NONE).and(path));
+    private void addFinding(Finding finding, String path) {
+        findings.put(finding, findings.getOrDefault(finding, Found.NONE).and(path));
     }
 
-    private SubtreeReport report(boolean done) {
-        return new SubtreeReport(total, compared, found, counters, done, null);
+    private SubtreeReport buildReport(boolean isDone) {
+        return new SubtreeReport(totalCount, comparedCount, findings, counters, isDone, null);
     }
 }

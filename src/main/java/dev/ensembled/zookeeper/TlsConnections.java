@@ -48,16 +48,16 @@ final class TlsConnections {
     /**
      * Starts TLS on a connection.
      *
-     * @param connected a socket that is connected to the server; closing the returned socket closes it too
+     * @param socket a socket that is connected to the server; closing the returned socket closes it too
      * @throws IOException if the server presents an unexpected certificate, or does not speak TLS
      */
-    static Socket over(Socket connected, HostPort server) throws IOException {
-        SSLContext context = prepared(server.tls().orElseThrow()).context();
-        SSLSocket encrypted =
-                (SSLSocket) context.getSocketFactory().createSocket(connected, server.host(), server.port(), true);
+    static Socket startTls(Socket socket, HostPort server) throws IOException {
+        SSLContext context = getOrPrepare(server.tls().orElseThrow()).context();
+        SSLSocket tlsSocket =
+                (SSLSocket) context.getSocketFactory().createSocket(socket, server.host(), server.port(), true);
         try {
-            encrypted.startHandshake();
-            return encrypted;
+            tlsSocket.startHandshake();
+            return tlsSocket;
         } catch (SSLException e) {
             throw new IOException("the TLS handshake failed (" + e.getMessage() + ")", e);
         }
@@ -67,17 +67,17 @@ final class TlsConnections {
     static void configure(ZKClientConfig config, TlsAccess access) throws IOException {
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
-        prepared(access).settings().forEach(config::setProperty);
+        getOrPrepare(access).settings().forEach(config::setProperty);
     }
 
-    private static Prepared prepared(TlsAccess access) throws IOException {
+    private static Prepared getOrPrepare(TlsAccess access) throws IOException {
         synchronized (CACHE) {
-            Prepared cached = CACHE.get(access);
-            if (cached == null) {
-                cached = Prepared.of(access);
-                CACHE.put(access, cached);
+            Prepared cachedEntry = CACHE.get(access);
+            if (cachedEntry == null) {
+                cachedEntry = Prepared.of(access);
+                CACHE.put(access, cachedEntry);
             }
-            return cached;
+            return cachedEntry;
         }
     }
 
@@ -88,9 +88,9 @@ final class TlsConnections {
 
         static Prepared of(TlsAccess access) throws IOException {
             Map<String, String> settings = new LinkedHashMap<>();
-            settings.put(TRUST_STORE, write(".jks", trustStore(access)));
+            settings.put(TRUST_STORE, writeTempFile(".jks", buildTrustStore(access)));
             if (access.own().isPresent()) {
-                settings.put(KEY_STORE, write(".pem", access.own().get().getBytes(StandardCharsets.US_ASCII)));
+                settings.put(KEY_STORE, writeTempFile(".pem", access.own().get().getBytes(StandardCharsets.US_ASCII)));
             }
             // The connection goes to an IP address, and the trust store has only this server's certificates.
             settings.put("zookeeper.ssl.hostnameVerification", "false");
@@ -106,13 +106,13 @@ final class TlsConnections {
         }
 
         /** Writes a new file that only this user can read, and returns its path. */
-        private static String write(String type, byte[] content) throws IOException {
-            Path file = Files.createTempFile("ensembled-tls", type);
+        private static String writeTempFile(String suffix, byte[] content) throws IOException {
+            Path file = Files.createTempFile("ensembled-tls", suffix);
             file.toFile().deleteOnExit();
             return Files.write(file, content).toString();
         }
 
-        private static byte[] trustStore(TlsAccess access) throws IOException {
+        private static byte[] buildTrustStore(TlsAccess access) throws IOException {
             try {
                 return TrustStore.file(PemText.certificates(access.accepted().getBytes(StandardCharsets.US_ASCII)));
             } catch (UnusableCertificateException e) {

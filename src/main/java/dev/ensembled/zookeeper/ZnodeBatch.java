@@ -15,12 +15,12 @@ import org.apache.zookeeper.data.Stat;
 
 /**
  * A batch of znodes that one session reads and writes with pipelined requests, to avoid a round trip for each znode.
- * The server answers a session's requests in order.
+ * The server responds to a session's requests in order.
  */
 final class ZnodeBatch {
     /**
-     * The client reports a lost connection after its session timeout. This timeout is for a server that answers only
-     * pings.
+     * The client reports a lost connection after its session timeout. This timeout is for a server that responds only
+     * to pings.
      */
     private static final long TIMEOUT_SECONDS = 60;
 
@@ -42,8 +42,8 @@ final class ZnodeBatch {
         private byte[] data;
         private List<ACL> acl;
         private Stat stat;
-        private Code read = Code.OK;
-        private Code written = Code.OK;
+        private Code readResult = Code.OK;
+        private Code writeResult = Code.OK;
 
         Entry(StoredZnode stored) {
             this.stored = stored;
@@ -54,7 +54,7 @@ final class ZnodeBatch {
         }
 
         boolean exists() {
-            return read != Code.NONODE;
+            return readResult != Code.NONODE;
         }
 
         /** Returns the live znode's stat; valid only if the znode exists. */
@@ -76,48 +76,48 @@ final class ZnodeBatch {
         }
 
         /** The result of the last write. */
-        Code written() {
-            return written;
+        Code writeResult() {
+            return writeResult;
         }
 
-        private void read(int code) {
-            read = read == Code.OK ? Code.get(code) : read;
+        private void recordReadResult(int code) {
+            readResult = readResult == Code.OK ? Code.get(code) : readResult;
         }
 
-        private void written(int code) {
-            written = written == Code.OK ? Code.get(code) : written;
+        private void recordWriteResult(int code) {
+            writeResult = writeResult == Code.OK ? Code.get(code) : writeResult;
         }
     }
 
-    /** Sends the requests for one znode; each request calls {@code answered} once. */
+    /** Sends the requests for one znode; each request calls {@code onResponse} once. */
     interface Request {
-        void send(Entry entry, Runnable answered);
+        void send(Entry entry, Runnable onResponse);
     }
 
     /** Reads all znodes. */
     void read() throws IOException, InterruptedException, KeeperException {
-        sendAndAwait(entries, 2, (entry, answered) -> {
+        sendAndAwait(entries, 2, (entry, onResponse) -> {
             String path = entry.stored.path();
-            AsyncCallback.DataCallback data = (code, at, context, bytes, stat) -> {
+            AsyncCallback.DataCallback data = (code, requestPath, context, bytes, stat) -> {
                 entry.data = bytes;
                 entry.stat = stat;
-                entry.read(code);
-                answered.run();
+                entry.recordReadResult(code);
+                onResponse.run();
             };
             client.getData(path, false, data, null);
-            AsyncCallback.ACLCallback acl = (code, at, context, list, stat) -> {
+            AsyncCallback.ACLCallback acl = (code, requestPath, context, list, stat) -> {
                 entry.acl = list;
                 if (entry.stat != null && stat != null) {
                     entry.stat.setAversion(stat.getAversion());
                 }
-                entry.read(code);
-                answered.run();
+                entry.recordReadResult(code);
+                onResponse.run();
             };
             client.getACL(path, null, acl, null);
         });
         for (Entry entry : entries) {
-            if (entry.read != Code.OK && entry.read != Code.NONODE) {
-                throw KeeperException.create(entry.read, entry.stored.path());
+            if (entry.readResult != Code.OK && entry.readResult != Code.NONODE) {
+                throw KeeperException.create(entry.readResult, entry.stored.path());
             }
         }
     }
@@ -125,43 +125,43 @@ final class ZnodeBatch {
     /**
      * Creates the given znodes, in order.
      *
-     * @param withTtl whether the server supports TTL znodes; otherwise they are created as persistent znodes
+     * @param supportsTtl whether the server supports TTL znodes; otherwise they are created as persistent znodes
      */
-    void create(List<Entry> missing, boolean withTtl) throws IOException, InterruptedException {
-        sendAndAwait(missing, 1, (entry, answered) -> {
+    void create(List<Entry> missingEntries, boolean supportsTtl) throws IOException, InterruptedException {
+        sendAndAwait(missingEntries, 1, (entry, onResponse) -> {
             CreateMode mode = entry.stored.mode();
-            entry.written = Code.OK;
-            if (mode.isTTL() && withTtl) {
-                create(entry, mode, entry.stored.ttlMillis(), answered);
+            entry.writeResult = Code.OK;
+            if (mode.isTTL() && supportsTtl) {
+                create(entry, mode, entry.stored.ttlMillis(), onResponse);
             } else {
-                create(entry, mode.isTTL() ? CreateMode.PERSISTENT : mode, -1, answered);
+                create(entry, mode.isTTL() ? CreateMode.PERSISTENT : mode, -1, onResponse);
             }
         });
     }
 
-    private void create(Entry entry, CreateMode mode, long ttl, Runnable answered) {
-        AsyncCallback.Create2Callback callback = (code, at, context, name, stat) -> {
-            entry.written(code);
-            answered.run();
+    private void create(Entry entry, CreateMode mode, long ttl, Runnable onResponse) {
+        AsyncCallback.Create2Callback callback = (code, requestPath, context, name, stat) -> {
+            entry.recordWriteResult(code);
+            onResponse.run();
         };
         client.create(entry.stored.path(), entry.stored.data(), entry.stored.acl(), mode, callback, null, ttl);
     }
 
     /** Replaces the data and ACLs that differ, if they are unchanged since they were read. */
-    void overwrite(List<Entry> different) throws IOException, InterruptedException {
-        sendAndAwait(different, 2, (entry, answered) -> {
-            AsyncCallback.StatCallback callback = (code, at, context, stat) -> {
-                entry.written(code);
-                answered.run();
+    void overwrite(List<Entry> differingEntries) throws IOException, InterruptedException {
+        sendAndAwait(differingEntries, 2, (entry, onResponse) -> {
+            AsyncCallback.StatCallback callback = (code, requestPath, context, stat) -> {
+                entry.recordWriteResult(code);
+                onResponse.run();
             };
             String path = entry.stored.path();
             if (entry.hasSameData()) {
-                answered.run();
+                onResponse.run();
             } else {
                 client.setData(path, entry.stored.data(), entry.stat.getVersion(), callback, null);
             }
             if (entry.hasSameAcl()) {
-                answered.run();
+                onResponse.run();
             } else {
                 client.setACL(path, entry.stored.acl(), entry.stat.getAversion(), callback, null);
             }
@@ -170,9 +170,9 @@ final class ZnodeBatch {
 
     private static void sendAndAwait(List<Entry> targets, int requestsPerEntry, Request request)
             throws IOException, InterruptedException {
-        CountDownLatch outstanding = new CountDownLatch(targets.size() * requestsPerEntry);
-        targets.forEach(entry -> request.send(entry, outstanding::countDown));
-        if (!outstanding.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        CountDownLatch pendingResponses = new CountDownLatch(targets.size() * requestsPerEntry);
+        targets.forEach(entry -> request.send(entry, pendingResponses::countDown));
+        if (!pendingResponses.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("the server did not answer for " + TIMEOUT_SECONDS + " s");
         }
     }

@@ -20,7 +20,7 @@ import org.apache.zookeeper.KeeperException;
  *
  * <ol>
  *   <li>Opens one session on the writer and one on the reader, each pinned to its server. Both run as the super user,
- *       whom no ACL stops; all other users may only read the test's znode.
+ *       which bypasses ACLs; all other users may only read the test's znode.
  *   <li>Writes a unique value through the writer to the persistent znode {@code /ensembled/sanity/NAMESPACE.NAME},
  *       creating the znode if necessary.
  *   <li>Syncs the reader with the leader, reads the value back and compares it.
@@ -62,12 +62,12 @@ public final class ZooKeeperSanityTest implements SanityTest {
     @Override
     public Outcome writeAndReadBack(EnsembleId ensemble, HostPort writer, HostPort reader) {
         long deadlineNanos = System.nanoTime() + deadline.toNanos();
-        List<String> candidates = passwords.apply(ensemble);
-        Attempt asSuperUser = new Attempt(znode(ensemble), writer, reader, candidates, deadlineNanos);
-        Outcome outcome = asSuperUser.outcome();
+        List<String> candidatePasswords = passwords.apply(ensemble);
+        Attempt superUserAttempt = new Attempt(znode(ensemble), writer, reader, candidatePasswords, deadlineNanos);
+        Outcome outcome = superUserAttempt.execute();
         // A server without digest authentication closes every session that offers a password.
-        return asSuperUser.loginFailed() && !candidates.isEmpty()
-                ? new Attempt(znode(ensemble), writer, reader, List.of(), deadlineNanos).outcome()
+        return superUserAttempt.hasLoginFailed() && !candidatePasswords.isEmpty()
+                ? new Attempt(znode(ensemble), writer, reader, List.of(), deadlineNanos).execute()
                 : outcome;
     }
 
@@ -78,7 +78,7 @@ public final class ZooKeeperSanityTest implements SanityTest {
         private final HostPort reader;
         private final List<String> passwords;
         private final long deadlineNanos;
-        private Half half = Half.WRITER;
+        private Half currentHalf = Half.WRITER;
         private String operation;
         private boolean loginFailed;
 
@@ -91,18 +91,18 @@ public final class ZooKeeperSanityTest implements SanityTest {
             this.operation = "connecting to the writer " + writer;
         }
 
-        boolean loginFailed() {
+        boolean hasLoginFailed() {
             return loginFailed;
         }
 
-        Outcome outcome() {
+        Outcome execute() {
             try {
                 return run();
             } catch (KeeperException e) {
                 loginFailed = e.code() == KeeperException.Code.AUTHFAILED;
-                return failed(KeeperErrors.isAnswer(e), KeeperErrors.describe(e));
+                return failure(KeeperErrors.isServerResponse(e), KeeperErrors.describe(e));
             } catch (IOException e) {
-                return failed(false, e.getMessage() + KeeperErrors.NO_SESSION);
+                return failure(false, e.getMessage() + KeeperErrors.NO_SESSION);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RetryLaterException("the sanity test was interrupted", e);
@@ -110,20 +110,20 @@ public final class ZooKeeperSanityTest implements SanityTest {
         }
 
         private Outcome run() throws KeeperException, IOException, InterruptedException {
-            try (ServerSession write = ServerSession.open(writer, passwords, deadlineNanos)) {
-                at(Half.READER, "connecting to the reader " + reader);
-                try (ServerSession read = ServerSession.open(reader, passwords, deadlineNanos)) {
+            try (ServerSession writerSession = ServerSession.open(writer, passwords, deadlineNanos)) {
+                beginOperation(Half.READER, "connecting to the reader " + reader);
+                try (ServerSession readerSession = ServerSession.open(reader, passwords, deadlineNanos)) {
                     byte[] value = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
-                    at(Half.WRITER, "writing through " + writer);
-                    write.znode(znode).put(value);
-                    at(Half.READER, "reading back through " + reader);
-                    read.sync(znode);
-                    if (!Arrays.equals(value, read.znode(znode).get())) {
-                        return failed(true, "the value differs from the value that was written");
+                    beginOperation(Half.WRITER, "writing through " + writer);
+                    writerSession.znode(znode).put(value);
+                    beginOperation(Half.READER, "reading back through " + reader);
+                    readerSession.sync(znode);
+                    if (!Arrays.equals(value, readerSession.znode(znode).get())) {
+                        return failure(true, "the value differs from the value that was written");
                     }
-                    at(Half.READER, "comparing the membership at " + writer + " and " + reader);
-                    if (!ConfigZnode.agree(write.config(), read.config())) {
-                        return failed(true, "/zookeeper/config differs");
+                    beginOperation(Half.READER, "comparing the membership at " + writer + " and " + reader);
+                    if (!ConfigZnode.haveSameMembership(writerSession.config(), readerSession.config())) {
+                        return failure(true, "/zookeeper/config differs");
                     }
                 }
             }
@@ -131,22 +131,22 @@ public final class ZooKeeperSanityTest implements SanityTest {
         }
 
         private Outcome logIn() throws IOException, InterruptedException {
-            at(Half.WRITER, "logging in at " + writer + " as clients do, by SASL,");
+            beginOperation(Half.WRITER, "logging in at " + writer + " as clients do, by SASL,");
             try {
                 ServerSession.logIn(writer, passwords, deadlineNanos);
                 return new Outcome.Applied();
             } catch (KeeperException e) {
-                return failed(true, "the server does not accept the login; its log says why");
+                return failure(true, "the server does not accept the login; its log says why");
             }
         }
 
-        private void at(Half at, String next) {
-            half = at;
-            operation = next;
+        private void beginOperation(Half nextHalf, String nextOperation) {
+            currentHalf = nextHalf;
+            operation = nextOperation;
         }
 
-        private Outcome failed(boolean refused, String reason) {
-            return new Outcome.SanityTestFailed(half, refused, operation + " failed: " + reason);
+        private Outcome failure(boolean isRejected, String reason) {
+            return new Outcome.SanityTestFailed(currentHalf, isRejected, operation + " failed: " + reason);
         }
     }
 }

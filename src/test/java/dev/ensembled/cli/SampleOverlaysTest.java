@@ -60,7 +60,7 @@ class SampleOverlaysTest {
         SpecFiles files = new SpecFiles();
         files.add(clone, Path.of(""));
         return new SpecReader("default", Set.of())
-                .read(files.all()).ensembles().stream()
+                .read(files.toList()).ensembles().stream()
                         .collect(Collectors.toMap(found -> found.id().toString(), found -> found.resource()
                                 .getSpec()));
     }

@@ -20,11 +20,11 @@ class AcceptedCommitsFileTest {
 
     @Test
     void recordIsReadByTheNextProcess() throws Exception {
-        assertThat(AcceptedCommitsFile.in(directory, "default").read()).isEmpty();
+        assertThat(AcceptedCommitsFile.forSource(directory, "default").read()).isEmpty();
 
-        AcceptedCommitsFile.in(directory, "default").write(COMMIT);
+        AcceptedCommitsFile.forSource(directory, "default").write(COMMIT);
 
-        assertThat(AcceptedCommitsFile.in(directory, "default").read()).contains(COMMIT);
+        assertThat(AcceptedCommitsFile.forSource(directory, "default").read()).contains(COMMIT);
         assertThat(directory.resolve("source-history.json")).isRegularFile();
     }
 
@@ -39,7 +39,7 @@ class AcceptedCommitsFileTest {
                 "{\"repository\":\"r\",\"reference\":\"b\",\"commit\":\"123\"}"
             })
     void damagedRecordIsAnErrorRatherThanEmpty(String content) throws Exception {
-        AcceptedCommitsFile history = AcceptedCommitsFile.in(directory, "default");
+        AcceptedCommitsFile history = AcceptedCommitsFile.forSource(directory, "default");
         Files.writeString(directory.resolve("source-history.json"), content);
 
         assertThatIOException().isThrownBy(history::read).withMessageContaining("source-history.json cannot be read");

@@ -120,8 +120,8 @@ class RequeuePolicyTest {
 
     @Test
     void settledEnsemblesAreCheckedLessOftenInALargeFleet() {
-        assertThat(RequeuePolicy.DEFAULT.inFleetOf(10)).isEqualTo(RequeuePolicy.DEFAULT);
-        assertThat(RequeuePolicy.DEFAULT.inFleetOf(1_000).settled()).isEqualTo(Duration.ofSeconds(100));
+        assertThat(RequeuePolicy.DEFAULT.scaleToFleet(10)).isEqualTo(RequeuePolicy.DEFAULT);
+        assertThat(RequeuePolicy.DEFAULT.scaleToFleet(1_000).settled()).isEqualTo(Duration.ofSeconds(100));
     }
 
     private static Duration pauseAfter(Duration held) {

@@ -105,7 +105,7 @@ class WriteQueueTest {
         put("status b", "success");
         send();
         assertThat(sent).containsExactly("status b success");
-        assertThat(queue.untried()).isZero();
+        assertThat(queue.countUnattempted()).isZero();
         assertThat(queue.rejection()).as("shown as long as the write waits").isPresent();
 
         failure = Kind.MISSING;

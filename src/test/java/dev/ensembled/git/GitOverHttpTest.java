@@ -134,7 +134,7 @@ class GitOverHttpTest {
             thread.start();
             Polling.within(Duration.ofMinutes(1)).until(() -> server.packs() > 0);
 
-            assertThat(attempt.timedOut()).hasMessageContaining("while receiving objects");
+            assertThat(attempt.timeoutFailure()).hasMessageContaining("while receiving objects");
 
             attempt.cancel();
             thread.interrupt();

@@ -560,8 +560,8 @@ class RemovalTest {
         LeftoverSearch search = new LeftoverSearch(settings, repository, snapshot.commit(), () -> {});
         SourceScope scope = SourceScope.alone(settings, "here");
         MovedEnsembles moved = new MovedEnsembles(repository, scope, () -> {});
-        StoreUpdate update = StoreUpdate.to(reading, store, List.of(), scope, moved, search, () -> {});
-        return reading.with(update.violations()).violations();
+        StoreUpdate update = StoreUpdate.execute(reading, store, List.of(), scope, moved, search, () -> {});
+        return reading.withStoreViolations(update.violations()).violations();
     }
 
     private Optional<StoredEnsemble> kafka() {

@@ -56,8 +56,8 @@ class ReadyTransitionsTest {
     void statusRevealsThatAProcessHasServedOnlyIfItIsNewerThanTheProcess() {
         MemberStatus ready = new MemberStatus(1, "kafka-0", "follower", null, "new", true, time(8).toString());
 
-        transitions.recall(SLOT, process("one", "new", 0), ready);
-        transitions.recall(SLOT, process("two", "new", 20), ready);
+        transitions.restoreFromStatus(SLOT, process("one", "new", 0), ready);
+        transitions.restoreFromStatus(SLOT, process("two", "new", 20), ready);
 
         assertThat(transitions.hasServed(SLOT, process("one", "new", 0))).isTrue();
         assertThat(transitions.hasServed(SLOT, process("two", "new", 20))).isFalse();
@@ -75,13 +75,13 @@ class ReadyTransitionsTest {
     void serversOfOtherSlotsAreIndependent() {
         at(1, process("one", "new", 0), DOWN);
 
-        assertThat(transitions.of("streaming/kafka/11", process("other", "new", 9), DOWN, time(10)))
+        assertThat(transitions.lastTransition("streaming/kafka/11", process("other", "new", 9), DOWN, time(10)))
                 .isEqualTo(time(9));
         assertThat(at(20, process("one", "new", 0), DOWN)).isEqualTo(time(0));
     }
 
     private Instant at(int seconds, ProcessRecord process, Server server) {
-        return transitions.of(SLOT, process, server, time(seconds));
+        return transitions.lastTransition(SLOT, process, server, time(seconds));
     }
 
     private static ProcessRecord process(String uid, String revision, int created) {

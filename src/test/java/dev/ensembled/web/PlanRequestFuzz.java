@@ -56,7 +56,7 @@ public final class PlanRequestFuzz {
 
     public static void fuzzerTestOneInput(byte[] body) {
         try {
-            PlanRequest request = PlanResource.parsed(new ByteArrayInputStream(body));
+            PlanRequest request = PlanResource.parseRequest(new ByteArrayInputStream(body));
             CommitPlan plan = PLANNER.plan(request, namespace -> true);
             Objects.requireNonNull(plan, "plan");
             FuzzCount.accepted();

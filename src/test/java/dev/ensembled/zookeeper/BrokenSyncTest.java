@@ -57,7 +57,7 @@ class BrokenSyncTest {
 
     /** Returns how many diff syncs the leader has started. A new one starts only after the previous one has failed. */
     private long leaderSyncCount() throws Exception {
-        return FourLetterWords.ask(servers.address(3), "mntr", Duration.ofSeconds(2))
+        return FourLetterWords.send(servers.address(3), "mntr", Duration.ofSeconds(2))
                 .lines()
                 .filter(line -> line.startsWith("zk_diff_count\t"))
                 .mapToLong(line -> Long.parseLong(line.substring("zk_diff_count\t".length())))
@@ -89,7 +89,7 @@ class BrokenSyncTest {
             Server.Serving leader = servers.await(2, server -> server.serving().isPresent());
 
             // Then it leads, and still reports the failed sync's mode
-            assertThat(FourLetterWords.ask(servers.address(2), "mntr", Duration.ofSeconds(2)))
+            assertThat(FourLetterWords.send(servers.address(2), "mntr", Duration.ofSeconds(2)))
                     .contains(STALE);
             assertThat(leader.role()).isEqualTo(Role.LEADER);
             servers.await(1, server -> server.serving()

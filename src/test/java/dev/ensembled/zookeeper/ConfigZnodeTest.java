@@ -42,6 +42,7 @@ class ConfigZnodeTest {
     }
 
     private static boolean agree(String one, String other) {
-        return ConfigZnode.agree(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+        return ConfigZnode.haveSameMembership(
+                one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 }

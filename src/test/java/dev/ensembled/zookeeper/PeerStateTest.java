@@ -152,7 +152,7 @@ class PeerStateTest {
     }
 
     private static Optional<Server> settled(String mntr, String srvr) {
-        return ServerResponses.unusable(mntr).or(() -> ServerResponses.decidedBy(mntr, srvr));
+        return ServerResponses.checkMntr(mntr).or(() -> ServerResponses.checkServing(mntr, srvr));
     }
 
     @ParameterizedTest

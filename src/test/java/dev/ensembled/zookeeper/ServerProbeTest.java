@@ -198,7 +198,7 @@ class ServerProbeTest {
     void unreachableNetworkIsNotMistakenForAFullServer() {
         SocketException unreachable = new SocketException("Network is unreachable");
 
-        assertThat(ServerProbe.disconnected(new HostPort("zk-0", 2181), unreachable))
+        assertThat(ServerProbe.classifySocketError(new HostPort("zk-0", 2181), unreachable))
                 .isInstanceOfSatisfying(Server.Unknown.class, server -> {
                     assertThat(server.detail()).contains("unreachable").contains("check the network");
                     assertThat(server.rejectedProbe()).isFalse();

@@ -62,7 +62,7 @@ class ServerResponsesTest {
     @Test
     void servingLeaderIsReadWithAllItsFields() {
         assertThat(settled(MNTR, SRVR)).isEmpty();
-        assertThat(ServerResponses.serving(MNTR, SRVR, CONF, NOW))
+        assertThat(ServerResponses.parseServing(MNTR, SRVR, CONF, NOW))
                 .isEqualTo(new Server.Serving(
                         Role.LEADER,
                         0x10000000aL,
@@ -79,8 +79,8 @@ class ServerResponsesTest {
     @Test
     void fractionalNumbersOfThePrometheusProviderAreRead() {
         String prometheus = MNTR.replaceAll("(?m)\\t(\\d+)$", "\t$1.0").replace("\t44.0", "\t4.4E9");
-        assertThat(ServerResponses.decidedBy(prometheus, SRVR)).isEmpty();
-        assertThat(ServerResponses.serving(prometheus, SRVR, CONF, NOW).serving())
+        assertThat(ServerResponses.checkServing(prometheus, SRVR)).isEmpty();
+        assertThat(ServerResponses.parseServing(prometheus, SRVR, CONF, NOW).serving())
                 .hasValueSatisfying(serving -> {
                     assertThat(serving.since()).isEqualTo(NOW.minusMillis(4000));
                     assertThat(serving.dataBytes()).isEqualTo(4_400_000_000L);
@@ -91,7 +91,7 @@ class ServerResponsesTest {
     void groupsAndWeightsAreReadForAHierarchicalQuorum() {
         String hierarchical =
                 CONF.replace("version=", "group.1=1:2\ngroup.2=3\nweight.1=1\nweight.2=2\nweight.3=0\nversion=");
-        assertThat(ServerResponses.serving(MNTR, SRVR, hierarchical, NOW).serving())
+        assertThat(ServerResponses.parseServing(MNTR, SRVR, hierarchical, NOW).serving())
                 .hasValueSatisfying(serving -> assertThat(serving.membership())
                         .isEqualTo(new Membership(
                                 0x10000000aL, Set.of(1, 2), Set.of(14), Map.of(1, 1, 2, 1, 3, 2), Map.of(2, 2, 3, 0))));
@@ -154,7 +154,7 @@ class ServerResponsesTest {
     }
 
     private static Optional<Server> settled(String mntr, String srvr) {
-        return ServerResponses.unusable(mntr).or(() -> ServerResponses.decidedBy(mntr, srvr));
+        return ServerResponses.checkMntr(mntr).or(() -> ServerResponses.checkServing(mntr, srvr));
     }
 
     private static String in(String state) {
@@ -191,19 +191,19 @@ class ServerResponsesTest {
     @ParameterizedTest
     @CsvSource({"Mode: leader,Mode: follower", "Zxid: 0x10000000a,Zxid: nothing"})
     void contradictoryAnswersAreUnknown(String original, String replacement) {
-        assertThat(ServerResponses.serving(MNTR, SRVR.replace(original, replacement), CONF, NOW))
+        assertThat(ServerResponses.parseServing(MNTR, SRVR.replace(original, replacement), CONF, NOW))
                 .isInstanceOf(Server.Unknown.class);
     }
 
     @Test
     void aMembershipWithoutAVersionIsUnknown() {
-        assertThat(ServerResponses.serving(MNTR, SRVR, CONF.substring(0, CONF.indexOf("version")), NOW))
+        assertThat(ServerResponses.parseServing(MNTR, SRVR, CONF.substring(0, CONF.indexOf("version")), NOW))
                 .isInstanceOf(Server.Unknown.class);
     }
 
     @Test
     void serverThatLosesItsLeaderMidProbeIsUnknown() {
-        assertThat(ServerResponses.serving(MNTR, SRVR, SILENT, NOW))
+        assertThat(ServerResponses.parseServing(MNTR, SRVR, SILENT, NOW))
                 .isInstanceOfSatisfying(Server.Unknown.class, unknown -> assertThat(unknown.detail())
                         .contains("contradictory responses"));
     }

@@ -299,8 +299,8 @@ class SubtreeRestoreTest {
             batch.read();
             SequenceNumbers numbers = session.sequenceNumbers(true, path -> {}, leftBehind::add);
 
-            numbers.next(batch.entries().get(0));
-            numbers.end();
+            numbers.process(batch.entries().get(0));
+            numbers.finish();
         }
         assertThat(leftBehind).containsExactly("/busy");
         assertThat(enqueue("/busy")).isEqualTo("/busy/item-0000000000");
@@ -321,7 +321,9 @@ class SubtreeRestoreTest {
             batch.overwrite(batch.entries().subList(0, 1));
             batch.create(batch.entries().subList(1, 2), true);
 
-            assertThat(batch.entries()).extracting(Entry::written).containsExactly(Code.BADVERSION, Code.NODEEXISTS);
+            assertThat(batch.entries())
+                    .extracting(Entry::writeResult)
+                    .containsExactly(Code.BADVERSION, Code.NODEEXISTS);
         }
         assertThat(client.getData("/meanwhile", false, null)).isEqualTo("newer".getBytes(UTF_8));
         assertThat(client.getData("/meanwhile/new", false, null)).isEqualTo("newer".getBytes(UTF_8));

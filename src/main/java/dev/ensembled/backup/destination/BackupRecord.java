@@ -48,22 +48,22 @@ public record BackupRecord(
     /**
      * Creates the metadata for a new backup.
      *
-     * @param last the metadata of the previous backup, if any
+     * @param previousRecord the metadata of the previous backup, if any
      */
     static BackupRecord of(
             EnsembleId ensemble,
             Backup backup,
             String sha256,
             Map<String, String> settings,
-            Optional<BackupRecord> last) {
+            Optional<BackupRecord> previousRecord) {
         List<String> predecessors =
-                last.map(record -> record.predecessorsOf(backup)).orElse(List.of());
+                previousRecord.map(record -> record.predecessorsOf(backup)).orElse(List.of());
         return new BackupRecord(FORMAT, ensemble.toString(), backup, sha256, new TreeMap<>(settings), predecessors);
     }
 
     /** An ensemble's zxid never decreases, even with a restore, so a lower zxid means that it was recreated. */
-    private List<String> predecessorsOf(Backup next) {
-        if (Zxid.parse(next.zxid()) >= Zxid.parse(backup.zxid())) {
+    private List<String> predecessorsOf(Backup nextBackup) {
+        if (Zxid.parse(nextBackup.zxid()) >= Zxid.parse(backup.zxid())) {
             return predecessors;
         }
         return Stream.concat(predecessors.stream(), Stream.of(backup.time()))
@@ -81,27 +81,27 @@ public record BackupRecord(
      * @throws IOException if this version cannot use the file; the message says why
      */
     static BackupRecord of(byte[] json) throws IOException {
-        BackupRecord read;
+        BackupRecord parsedRecord;
         try {
-            read = JSON.readValue(json, BackupRecord.class);
+            parsedRecord = JSON.readValue(json, BackupRecord.class);
         } catch (JsonProcessingException e) {
             throw new IOException("invalid JSON: " + e.getOriginalMessage(), e);
         }
-        if (read == null || read.format != FORMAT) {
+        if (parsedRecord == null || parsedRecord.format != FORMAT) {
             throw new IOException("not of format " + FORMAT + ": another version of ensembled has written it");
         }
-        if (read.backup == null
-                || read.backup.time() == null
-                || read.backup.bytes() == null
-                || read.backup.zxid() == null
-                || read.sha256 == null) {
+        if (parsedRecord.backup == null
+                || parsedRecord.backup.time() == null
+                || parsedRecord.backup.bytes() == null
+                || parsedRecord.backup.zxid() == null
+                || parsedRecord.sha256 == null) {
             throw new IOException("the time, the size, the zxid or the checksum is missing");
         }
         try {
-            read.backup.instant();
+            parsedRecord.backup.instant();
         } catch (DateTimeException e) {
             throw new IOException("invalid time", e);
         }
-        return read;
+        return parsedRecord;
     }
 }

@@ -31,10 +31,10 @@ import org.jboss.logging.Logger;
  */
 public final class Catalog {
     private static final Logger LOG = Logger.getLogger(Catalog.class);
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-    private static final String SNAPSHOT = ".snapshot.gz";
-    private static final String RECORD = ".json";
+    private static final String SNAPSHOT_SUFFIX = ".snapshot.gz";
+    private static final String RECORD_SUFFIX = ".json";
     private static final int MAX_RECORD_BYTES = 64 * 1024;
     private static final int MAX_LISTED = 200;
 
@@ -51,33 +51,33 @@ public final class Catalog {
     /**
      * Writes a backup.
      *
-     * @param started the fields that are known before the snapshot is written
+     * @param startedBackup the fields that are known before the snapshot is written
      * @param settings the settings that servers need to read the data without loss
      */
-    public Backup add(Backup started, Snapshot snapshot, Map<String, String> settings) throws IOException {
-        String key = key(started);
-        Optional<BackupRecord> last = find(RestoreSpec.LATEST);
-        VerifiedStream[] sent = new VerifiedStream[1];
+    public Backup add(Backup startedBackup, Snapshot snapshot, Map<String, String> settings) throws IOException {
+        String key = key(startedBackup);
+        Optional<BackupRecord> latestRecord = find(RestoreSpec.LATEST);
+        VerifiedStream[] uploadStream = new VerifiedStream[1];
         destination.write(
-                key + SNAPSHOT,
-                () -> sent[0] = new VerifiedStream(snapshot.open(), snapshot.bytes(), null),
+                key + SNAPSHOT_SUFFIX,
+                () -> uploadStream[0] = new VerifiedStream(snapshot.open(), snapshot.bytes(), null),
                 snapshot.bytes());
         Backup backup = new Backup(
-                started.time(),
+                startedBackup.time(),
                 snapshot.zxid(),
-                started.znodes(),
+                startedBackup.znodes(),
                 snapshot.bytes(),
-                Duration.between(started.instant(), clock.instant()).toSeconds(),
-                started.version(),
-                started.upgrade(),
-                started.rollback(),
-                started.stop());
-        byte[] json = BackupRecord.of(ensemble, backup, sent[0].checksum(), settings, last)
+                Duration.between(startedBackup.instant(), clock.instant()).toSeconds(),
+                startedBackup.version(),
+                startedBackup.upgrade(),
+                startedBackup.rollback(),
+                startedBackup.stop());
+        byte[] json = BackupRecord.of(ensemble, backup, uploadStream[0].checksum(), settings, latestRecord)
                 .toJson();
         try {
-            destination.write(key + RECORD, () -> new ByteArrayInputStream(json), json.length);
+            destination.write(key + RECORD_SUFFIX, () -> new ByteArrayInputStream(json), json.length);
         } catch (IOException e) {
-            deleteAfterFailure(key + SNAPSHOT, e);
+            deleteAfterFailure(key + SNAPSHOT_SUFFIX, e);
             throw e;
         }
         return backup;
@@ -96,7 +96,7 @@ public final class Catalog {
     }
 
     private String key(Instant time) {
-        return ensemble + "/" + TIME.format(time);
+        return ensemble + "/" + TIME_FORMAT.format(time);
     }
 
     /**
@@ -104,28 +104,28 @@ public final class Catalog {
      * the newest are returned. Invalid backups are logged and skipped.
      */
     public List<BackupRecord> list() throws IOException {
-        List<BackupRecord> records = newest(MAX_LISTED, RestoreSpec.LATEST);
+        List<BackupRecord> records = readNewest(MAX_LISTED, RestoreSpec.LATEST);
         Collections.reverse(records);
         return records;
     }
 
     /** Reads up to {@code limit} metadata files, newest first. */
-    private List<BackupRecord> newest(int limit, String until) throws IOException {
+    private List<BackupRecord> readNewest(int limit, String latestTime) throws IOException {
         SortedMap<String, Long> files = destination.list(ensemble + "/");
         List<String> keys = new ArrayList<>(files.keySet());
         Collections.reverse(keys);
         List<BackupRecord> records = new ArrayList<>();
         for (String key : keys) {
-            if (key.endsWith(RECORD) && !isAfter(key, until) && records.size() < limit) {
+            if (key.endsWith(RECORD_SUFFIX) && !isAfter(key, latestTime) && records.size() < limit) {
                 read(key, files).ifPresent(records::add);
             }
         }
         return records;
     }
 
-    private boolean isAfter(String key, String until) {
-        return !until.equals(RestoreSpec.LATEST)
-                && key.compareTo(key(OffsetDateTime.parse(until).toInstant()) + RECORD) > 0;
+    private boolean isAfter(String key, String latestTime) {
+        return !latestTime.equals(RestoreSpec.LATEST)
+                && key.compareTo(key(OffsetDateTime.parse(latestTime).toInstant()) + RECORD_SUFFIX) > 0;
     }
 
     private Optional<BackupRecord> read(String key, SortedMap<String, Long> files) throws IOException {
@@ -140,11 +140,11 @@ public final class Catalog {
                         "it has " + files.get(key) + " bytes, and a record has at most " + MAX_RECORD_BYTES);
             }
             BackupRecord record = BackupRecord.of(json);
-            if (!record.ensemble().equals(ensemble.toString()) || !key.equals(key(record.backup()) + RECORD)) {
+            if (!record.ensemble().equals(ensemble.toString()) || !key.equals(key(record.backup()) + RECORD_SUFFIX)) {
                 throw new IOException(
                         "it belongs to the backup " + record.backup().time() + " of " + record.ensemble());
             }
-            if (!record.backup().bytes().equals(files.get(key(record.backup()) + SNAPSHOT))) {
+            if (!record.backup().bytes().equals(files.get(key(record.backup()) + SNAPSHOT_SUFFIX))) {
                 throw new IOException("its snapshot is missing or has a different size");
             }
             return Optional.of(record);
@@ -164,7 +164,7 @@ public final class Catalog {
      * @param selector {@value RestoreSpec#LATEST}, or a time to select the newest backup up to that time
      */
     Optional<BackupRecord> find(String selector) throws IOException {
-        return newest(1, selector).stream().findFirst();
+        return readNewest(1, selector).stream().findFirst();
     }
 
     /** Like {@link #find}, but throws if there is no such backup. */
@@ -176,12 +176,12 @@ public final class Catalog {
 
     /** Returns the backup taken at exactly this time, and throws if there is none. */
     public BackupRecord at(String time) throws IOException {
-        BackupRecord found = get(time);
-        if (!found.backup().time().equals(time)) {
+        BackupRecord match = get(time);
+        if (!match.backup().time().equals(time)) {
             throw new IOException("the backup " + time + " cannot be read any more; the previous backup is from "
-                    + found.backup().time());
+                    + match.backup().time());
         }
-        return found;
+        return match;
     }
 
     /** Returns a backup's snapshot. Its stream throws at the end if the content does not match the checksum. */
@@ -199,7 +199,8 @@ public final class Catalog {
 
             @Override
             public InputStream open() throws IOException {
-                return new VerifiedStream(destination.read(key(record.backup()) + SNAPSHOT), bytes(), record.sha256());
+                return new VerifiedStream(
+                        destination.read(key(record.backup()) + SNAPSHOT_SUFFIX), bytes(), record.sha256());
             }
         };
     }
@@ -211,10 +212,10 @@ public final class Catalog {
                 new ArrayList<>(records.stream().map(BackupRecord::backup).toList());
         List<String> predecessors =
                 records.isEmpty() ? List.of() : records.get(records.size() - 1).predecessors();
-        for (Backup expired : Retention.expired(backups, predecessors, spec)) {
-            destination.delete(key(expired) + RECORD);
-            destination.delete(key(expired) + SNAPSHOT);
-            backups.remove(expired);
+        for (Backup expiredBackup : Retention.findExpired(backups, predecessors, spec)) {
+            destination.delete(key(expiredBackup) + RECORD_SUFFIX);
+            destination.delete(key(expiredBackup) + SNAPSHOT_SUFFIX);
+            backups.remove(expiredBackup);
         }
         return backups;
     }

@@ -55,18 +55,18 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
      * Reads the destinations.
      *
      * @param file the mounted file; empty if none is configured
-     * @param local the directory to use as the default destination, unless the file defines one; empty for none
+     * @param localDirectory the directory to use as the default destination, unless the file defines one; empty for none
      * @throws IllegalArgumentException if the file is unreadable or invalid; the message says where, and what is
      *     expected
      */
-    public static Destinations of(Optional<Path> file, Optional<Path> local) {
+    public static Destinations of(Optional<Path> file, Optional<Path> localDirectory) {
         Map<String, Destination> destinations = new TreeMap<>();
         Set<String> shared = new TreeSet<>();
         file.filter(path -> !path.toString().isBlank())
                 .map(path -> new ListFile(
                         path, "ENSEMBLED_BACKUPS", "destinations", "name, and bucket or directory", MAX_DESTINATIONS))
                 .ifPresent(list -> list.entries().forEach(entry -> {
-                    if (destinations.put(entry.name(), destination(entry)) != null) {
+                    if (destinations.put(entry.name(), parseDestination(entry)) != null) {
                         throw entry.invalid(
                                 "name",
                                 "name is that of another destination; expected different names: rename one of them");
@@ -75,7 +75,8 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                         shared.add(entry.name());
                     }
                 }));
-        local.filter(directory -> !destinations.containsKey(BackupSpec.DEFAULT_DESTINATION))
+        localDirectory
+                .filter(directory -> !destinations.containsKey(BackupSpec.DEFAULT_DESTINATION))
                 .ifPresent(directory -> {
                     destinations.put(BackupSpec.DEFAULT_DESTINATION, createDirectory(directory));
                     shared.add(BackupSpec.DEFAULT_DESTINATION);
@@ -92,7 +93,7 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
         }
     }
 
-    private static Destination destination(ListEntry entry) {
+    private static Destination parseDestination(ListEntry entry) {
         Optional<String> directory = entry.text("directory");
         if (directory.isPresent()) {
             entry.requireKnown(DIRECTORY_FIELDS);
@@ -103,15 +104,16 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
             return new DirectoryDestination(path);
         }
         entry.requireKnown(BUCKET_FIELDS);
-        String bucket = bucket(entry);
-        Optional<URI> endpoint = entry.text("endpoint").map(text -> endpoint(entry, text, bucket));
-        Optional<String> key = matching(entry, "kmsKeyId", String::strip, KMS_KEY, "the ID, alias or ARN of a key");
+        String bucket = parseBucket(entry);
+        Optional<URI> endpoint = entry.text("endpoint").map(text -> parseEndpoint(entry, text, bucket));
+        Optional<String> key =
+                readValidated(entry, "kmsKeyId", String::strip, KMS_KEY, "the ID, alias or ARN of a key");
         return new S3Destination(
                 new Bucket(
                         bucket,
                         endpoint,
                         entry.optionalFlag("pathStyle").orElse(endpoint.isPresent()),
-                        matching(
+                        readValidated(
                                         entry,
                                         "region",
                                         text -> text.toLowerCase(Locale.ROOT),
@@ -119,14 +121,14 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                                         "a region such as eu-central-1")
                                 .or(SdkSystemSetting.AWS_REGION::getStringValue)
                                 .orElse(DEFAULT_REGION),
-                        matching(
+                        readValidated(
                                         entry,
                                         "prefix",
-                                        Destinations::prefix,
+                                        Destinations::normalizePrefix,
                                         PREFIX,
                                         "names that are separated by slashes, such as production/eu")
                                 .orElse(""),
-                        encryption(entry, key.isPresent()),
+                        parseEncryption(entry, key.isPresent()),
                         key,
                         entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(entry.name()))),
                 STALL_TIMEOUT);
@@ -137,38 +139,38 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
      *
      * @param normalize maps equivalent spellings to the form that the pattern expects
      */
-    private static Optional<String> matching(
-            ListEntry entry, String field, UnaryOperator<String> normalize, Pattern pattern, String expected) {
+    private static Optional<String> readValidated(
+            ListEntry entry, String field, UnaryOperator<String> normalize, Pattern pattern, String expectation) {
         return entry.text(field).map(text -> {
             String value = normalize.apply(text);
             if (!pattern.matcher(value).matches()) {
-                throw entry.invalid(field, field + " is \"" + SafeText.of(text) + "\"; expected " + expected);
+                throw entry.invalid(field, field + " is \"" + SafeText.of(text) + "\"; expected " + expectation);
             }
             return value;
         });
     }
 
-    private static String bucket(ListEntry entry) {
-        UnaryOperator<String> bare =
+    private static String parseBucket(ListEntry entry) {
+        UnaryOperator<String> stripBucketName =
                 text -> text.replaceFirst("^(s3://|arn:aws:s3:::)", "").replaceFirst("/$", "");
-        String expected =
+        String expectation =
                 "the name of a bucket, such as zookeeper-backups; a path in it belongs in prefix, and a server in endpoint";
-        return matching(entry, "bucket", bare, BUCKET, expected)
+        return readValidated(entry, "bucket", stripBucketName, BUCKET, expectation)
                 .orElseThrow(() -> entry.invalid("name", "neither bucket nor directory is set; expected one of them"));
     }
 
     /** Normalizes a prefix so that each segment is followed by exactly one slash. */
-    private static String prefix(String written) {
-        return (written + "/").replaceAll("/+", "/").replaceFirst("^/", "");
+    private static String normalizePrefix(String rawPrefix) {
+        return (rawPrefix + "/").replaceAll("/+", "/").replaceFirst("^/", "");
     }
 
-    private static Optional<String> encryption(ListEntry entry, boolean hasKey) {
+    private static Optional<String> parseEncryption(ListEntry entry, boolean hasKey) {
         UnaryOperator<String> normalize = text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "aes256", "aes-256", "sse-s3" -> "AES256";
             case KMS, "kms", "sse-kms" -> KMS;
             default -> text;
         };
-        Optional<String> encryption = matching(entry, "encryption", normalize, ENCRYPTION, "AES256 or aws:kms");
+        Optional<String> encryption = readValidated(entry, "encryption", normalize, ENCRYPTION, "AES256 or aws:kms");
         if (hasKey && !encryption.orElse(KMS).equals(KMS)) {
             throw entry.invalid(
                     "encryption",
@@ -177,16 +179,16 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
         return hasKey ? Optional.of(KMS) : encryption;
     }
 
-    private static URI endpoint(ListEntry entry, String text, String bucket) {
-        URI url = url(text)
+    private static URI parseEndpoint(ListEntry entry, String text, String bucket) {
+        URI url = parseUrl(text)
                 .orElseThrow(() -> entry.invalid(
                         "endpoint",
                         "endpoint is not a server URL; expected one such as https://minio.example.com, without a user and a"
                                 + " password"));
         // Check only Amazon's hosts: elsewhere, a server may happen to have the same name as its bucket.
-        boolean inHost = url.getHost().matches(Pattern.quote(bucket) + "\\.s3[.-](.*\\.)?amazonaws\\.com");
-        if (inHost || (url.getPath() + "/").startsWith("/" + bucket + "/")) {
-            String server = inHost ? url.getAuthority().substring(bucket.length() + 1) : url.getAuthority();
+        boolean isBucketInHost = url.getHost().matches(Pattern.quote(bucket) + "\\.s3[.-](.*\\.)?amazonaws\\.com");
+        if (isBucketInHost || (url.getPath() + "/").startsWith("/" + bucket + "/")) {
+            String server = isBucketInHost ? url.getAuthority().substring(bucket.length() + 1) : url.getAuthority();
             throw entry.invalid(
                     "endpoint",
                     "endpoint includes the bucket " + bucket + "; expected only the server: " + url.getScheme() + "://"
@@ -195,11 +197,11 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
         return url;
     }
 
-    private static Optional<URI> url(String text) {
+    private static Optional<URI> parseUrl(String text) {
         try {
             URI url = new URI(text.strip());
-            boolean web = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
-            return web && url.getHost() != null && url.getUserInfo() == null && url.getQuery() == null
+            boolean isHttp = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
+            return isHttp && url.getHost() != null && url.getUserInfo() == null && url.getQuery() == null
                     ? Optional.of(url)
                     : Optional.empty();
         } catch (URISyntaxException e) {

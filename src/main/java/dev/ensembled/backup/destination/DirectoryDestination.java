@@ -26,11 +26,13 @@ import java.util.stream.Stream;
  * completely on disk. If a file server is down, the mount options determine how long a call blocks.
  */
 final class DirectoryDestination implements Destination {
-    private static final String PARTIAL = ".partial";
+    private static final String PARTIAL_SUFFIX = ".partial";
     /** Newer partial files may still be in use by another process. */
     private static final Duration STALE_AFTER = Duration.ofDays(1);
 
-    /** Group-readable, because the next daemon on the volume may run as a different user. Others have no access. */
+    /**
+     * Group-readable, because the next daemon on the volume may run as a different user. Other users have no access.
+     */
     private static final FileAttribute<?> GROUP_READABLE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 
@@ -42,32 +44,32 @@ final class DirectoryDestination implements Destination {
 
     @Override
     public void write(String key, Content content, long size) throws IOException {
-        Path file = file(key);
+        Path file = resolveKey(key);
         Path directory = file.getParent();
-        attempt("write", file, () -> {
+        runOperation("write", file, () -> {
             Files.createDirectories(directory);
             deleteLeftovers(directory);
-            Path partial = Files.createTempFile(directory, "", PARTIAL, GROUP_READABLE);
+            Path partialFile = Files.createTempFile(directory, "", PARTIAL_SUFFIX, GROUP_READABLE);
             try {
-                copy(content, size, partial);
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+                copy(content, size, partialFile);
+                Files.move(partialFile, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
-                Files.deleteIfExists(partial);
+                Files.deleteIfExists(partialFile);
             }
-            for (Path changed = directory; changed.startsWith(root); changed = changed.getParent()) {
-                force(changed);
+            for (Path ancestor = directory; ancestor.startsWith(root); ancestor = ancestor.getParent()) {
+                force(ancestor);
             }
             return file;
         });
     }
 
-    private static void copy(Content content, long size, Path partial) throws IOException {
+    private static void copy(Content content, long size, Path partialFile) throws IOException {
         try (InputStream in = content.open();
-                FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE);
+                FileChannel channel = FileChannel.open(partialFile, StandardOpenOption.WRITE);
                 OutputStream out = Channels.newOutputStream(channel)) {
-            long copied = in.transferTo(out);
-            if (copied != size) {
-                throw new IOException("the content has " + copied + " bytes instead of " + size);
+            long copiedBytes = in.transferTo(out);
+            if (copiedBytes != size) {
+                throw new IOException("the content has " + copiedBytes + " bytes instead of " + size);
             }
             channel.force(true);
         }
@@ -81,10 +83,10 @@ final class DirectoryDestination implements Destination {
     }
 
     private static void deleteLeftovers(Path directory) throws IOException {
-        Instant before = Instant.now().minus(STALE_AFTER);
+        Instant cutoff = Instant.now().minus(STALE_AFTER);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(DirectoryDestination::isPartial).toList()) {
-                if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
+                if (Files.getLastModifiedTime(file).toInstant().isBefore(cutoff)) {
                     Files.deleteIfExists(file);
                 }
             }
@@ -92,42 +94,42 @@ final class DirectoryDestination implements Destination {
     }
 
     private static boolean isPartial(Path file) {
-        return file.toString().endsWith(PARTIAL);
+        return file.toString().endsWith(PARTIAL_SUFFIX);
     }
 
     @Override
     public InputStream read(String key) throws IOException {
-        Path file = file(key);
-        return attempt("read", file, () -> Files.newInputStream(file));
+        Path file = resolveKey(key);
+        return runOperation("read", file, () -> Files.newInputStream(file));
     }
 
     @Override
     public SortedMap<String, Long> list(String prefix) throws IOException {
-        Path directory = file(prefix.substring(0, prefix.lastIndexOf('/') + 1));
-        SortedMap<String, Long> found = new TreeMap<>();
-        return attempt("list", directory, () -> {
+        Path directory = resolveKey(prefix.substring(0, prefix.lastIndexOf('/') + 1));
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        return runOperation("list", directory, () -> {
             if (!Files.exists(directory) && Files.exists(root)) {
-                return found;
+                return sizes;
             }
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String key = root.relativize(file).toString();
                     if (key.startsWith(prefix) && !isPartial(file)) {
-                        found.put(key, Files.size(file));
+                        sizes.put(key, Files.size(file));
                     }
                 }
             }
-            return found;
+            return sizes;
         });
     }
 
     @Override
     public void delete(String key) throws IOException {
-        Path file = file(key);
-        attempt("delete", file, () -> Files.deleteIfExists(file));
+        Path file = resolveKey(key);
+        runOperation("delete", file, () -> Files.deleteIfExists(file));
     }
 
-    private Path file(String key) throws IOException {
+    private Path resolveKey(String key) throws IOException {
         Path file = root.resolve(key).normalize();
         String path = key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
         if (!file.startsWith(root) || !root.relativize(file).toString().equals(path)) {
@@ -140,27 +142,27 @@ final class DirectoryDestination implements Destination {
         T run() throws IOException;
     }
 
-    private <T> T attempt(String what, Path file, Attempt<T> attempt) throws IOException {
+    private <T> T runOperation(String operation, Path file, Attempt<T> attempt) throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException(root + " is not a directory. Create it, or mount the volume there.");
         }
         try {
             return attempt.run();
         } catch (UncheckedIOException e) {
-            throw failed(what, file, e.getCause());
+            throw describeFailure(operation, file, e.getCause());
         } catch (IOException e) {
-            throw failed(what, file, e);
+            throw describeFailure(operation, file, e);
         }
     }
 
-    private IOException failed(String what, Path file, IOException e) {
+    private IOException describeFailure(String operation, Path file, IOException e) {
         String reason = e.getMessage() == null ? e.toString() : e.getMessage();
         if (e instanceof NoSuchFileException) {
             reason = "it does not exist";
         } else if (e instanceof AccessDeniedException) {
             reason = "permission denied. Give the user of the daemon access to " + root;
         }
-        return new IOException("cannot " + what + " " + file + ": " + reason, e);
+        return new IOException("cannot " + operation + " " + file + ": " + reason, e);
     }
 
     @Override

@@ -31,7 +31,7 @@ import software.amazon.awssdk.http.SdkHttpResponse;
  * Thread-safe.
  */
 final class JdkHttpClient implements SdkHttpClient {
-    private static final Set<String> SET_BY_THE_JDK =
+    private static final Set<String> RESTRICTED_HEADERS =
             Set.of("connection", "content-length", "expect", "host", "upgrade");
 
     private final HttpClients clients;
@@ -64,19 +64,20 @@ final class JdkHttpClient implements SdkHttpClient {
 
     private HttpExecuteResponse exchange(HttpExecuteRequest request) throws IOException {
         HttpAccess access = access();
-        HttpRequest.Builder http = HttpRequest.newBuilder(request.httpRequest().getUri());
+        HttpRequest.Builder builder =
+                HttpRequest.newBuilder(request.httpRequest().getUri());
         request.httpRequest().forEachHeader((name, values) -> {
-            if (!SET_BY_THE_JDK.contains(name.toLowerCase(Locale.ROOT))) {
-                values.forEach(value -> http.header(name, value));
+            if (!RESTRICTED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> builder.header(name, value));
             }
         });
-        access.authorize(http);
-        try (WatchedStream content = WatchedStream.sent(content(request), stallTimeout)) {
-            http.method(request.httpRequest().method().name(), publisher(request, content));
+        access.authorize(builder);
+        try (WatchedStream content = WatchedStream.forUpload(requestBody(request), stallTimeout)) {
+            builder.method(request.httpRequest().method().name(), bodyPublisher(request, content));
             CompletableFuture<HttpResponse<InputStream>> response =
-                    access.client().sendAsync(http.build(), BodyHandlers.ofInputStream());
-            content.whenStalled(() -> response.cancel(true));
-            return toSdkResponse(received(response, content));
+                    access.client().sendAsync(builder.build(), BodyHandlers.ofInputStream());
+            content.onStall(() -> response.cancel(true));
+            return toSdkResponse(awaitResponse(response, content));
         }
     }
 
@@ -88,13 +89,13 @@ final class JdkHttpClient implements SdkHttpClient {
         }
     }
 
-    private static InputStream content(HttpExecuteRequest request) {
+    private static InputStream requestBody(HttpExecuteRequest request) {
         return request.contentStreamProvider()
                 .map(provider -> provider.newStream())
                 .orElseGet(InputStream::nullInputStream);
     }
 
-    private static BodyPublisher publisher(HttpExecuteRequest request, InputStream content) {
+    private static BodyPublisher bodyPublisher(HttpExecuteRequest request, InputStream content) {
         long length = request.httpRequest()
                 .firstMatchingHeader("Content-Length")
                 .map(Long::parseLong)
@@ -104,7 +105,7 @@ final class JdkHttpClient implements SdkHttpClient {
                 : BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> content), length);
     }
 
-    private static HttpResponse<InputStream> received(
+    private static HttpResponse<InputStream> awaitResponse(
             CompletableFuture<HttpResponse<InputStream>> response, WatchedStream content) throws IOException {
         try {
             return response.get();
@@ -120,9 +121,9 @@ final class JdkHttpClient implements SdkHttpClient {
     }
 
     private HttpExecuteResponse toSdkResponse(HttpResponse<InputStream> response) {
-        InputStream received = response.body();
-        WatchedStream body = WatchedStream.received(received, stallTimeout);
-        body.whenStalled(() -> close(received));
+        InputStream rawBody = response.body();
+        WatchedStream body = WatchedStream.forDownload(rawBody, stallTimeout);
+        body.onStall(() -> close(rawBody));
         return HttpExecuteResponse.builder()
                 .response(SdkHttpResponse.builder()
                         .statusCode(response.statusCode())

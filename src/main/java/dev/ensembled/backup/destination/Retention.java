@@ -23,7 +23,7 @@ import java.util.function.Function;
  * </ul>
  */
 final class Retention {
-    private static final Duration AFTER_ROLLBACK = Duration.ofDays(7);
+    private static final Duration ROLLBACK_RETENTION = Duration.ofDays(7);
 
     private Retention() {}
 
@@ -31,45 +31,55 @@ final class Retention {
      * Returns the backups that no rule keeps. Days and weeks are in the schedule's time zone, and weeks begin on
      * Monday.
      */
-    static List<Backup> expired(List<Backup> backups, List<String> predecessors, BackupSpec spec) {
+    static List<Backup> findExpired(List<Backup> backups, List<String> predecessors, BackupSpec spec) {
         List<Backup> newestFirst = backups.stream()
                 .sorted(Comparator.comparing(Backup::instant).reversed())
                 .toList();
         ZoneId zone = ZoneId.of(spec.timeZone());
-        Function<Backup, LocalDate> day = backup -> LocalDate.ofInstant(backup.instant(), zone);
-        Set<Backup> kept = new HashSet<>();
+        Function<Backup, LocalDate> dayOf = backup -> LocalDate.ofInstant(backup.instant(), zone);
+        Set<Backup> retainedBackups = new HashSet<>();
         // The newest backup is always kept.
-        newestFirst.stream().limit(Math.max(1, spec.keep().last())).forEach(kept::add);
-        keep(spec.keep().daily(), newestFirst, day, kept);
-        keep(spec.keep().weekly(), newestFirst, day.andThen(date -> date.with(WeekFields.ISO.dayOfWeek(), 1)), kept);
+        newestFirst.stream().limit(Math.max(1, spec.keep().last())).forEach(retainedBackups::add);
+        keepNewestPerPeriod(spec.keep().daily(), newestFirst, dayOf, retainedBackups);
+        keepNewestPerPeriod(
+                spec.keep().weekly(),
+                newestFirst,
+                dayOf.andThen(date -> date.with(WeekFields.ISO.dayOfWeek(), 1)),
+                retainedBackups);
         newestFirst.stream()
                 .filter(backup -> backup.upgrade() != null)
                 .findFirst()
-                .ifPresent(kept::add);
+                .ifPresent(retainedBackups::add);
         newestFirst.stream()
                 .filter(backup -> predecessors.contains(backup.time()))
-                .forEach(kept::add);
-        for (Backup undo : newestFirst) {
-            if (undo.rollback() != null
-                    && undo.instant()
-                            .plus(AFTER_ROLLBACK)
+                .forEach(retainedBackups::add);
+        for (Backup candidate : newestFirst) {
+            if (candidate.rollback() != null
+                    && candidate
+                            .instant()
+                            .plus(ROLLBACK_RETENTION)
                             .isAfter(newestFirst.get(0).instant())) {
-                kept.add(undo);
+                retainedBackups.add(candidate);
                 newestFirst.stream()
-                        .filter(backup -> backup.time().equals(undo.rollback()))
-                        .forEach(kept::add);
+                        .filter(backup -> backup.time().equals(candidate.rollback()))
+                        .forEach(retainedBackups::add);
             }
         }
-        return newestFirst.stream().filter(backup -> !kept.contains(backup)).toList();
+        return newestFirst.stream()
+                .filter(backup -> !retainedBackups.contains(backup))
+                .toList();
     }
 
     /** Keeps the newest backup from each of the most recent periods that have a backup. */
-    private static void keep(
-            int periods, List<Backup> newestFirst, Function<Backup, LocalDate> period, Set<Backup> kept) {
-        Set<LocalDate> seen = new HashSet<>();
+    private static void keepNewestPerPeriod(
+            int periodCount,
+            List<Backup> newestFirst,
+            Function<Backup, LocalDate> periodOf,
+            Set<Backup> retainedBackups) {
+        Set<LocalDate> coveredPeriods = new HashSet<>();
         for (Backup backup : newestFirst) {
-            if (seen.size() < periods && seen.add(period.apply(backup))) {
-                kept.add(backup);
+            if (coveredPeriods.size() < periodCount && coveredPeriods.add(periodOf.apply(backup))) {
+                retainedBackups.add(backup);
             }
         }
     }

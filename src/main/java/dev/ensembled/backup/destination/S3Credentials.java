@@ -24,18 +24,18 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
  * node's identity.
  */
 final class S3Credentials implements AwsCredentialsProvider {
-    private final MountedFile id;
-    private final MountedFile key;
-    private final Optional<AwsCredentialsProvider> pod;
+    private final MountedFile accessKeyIdFile;
+    private final MountedFile secretKeyFile;
+    private final Optional<AwsCredentialsProvider> podIdentity;
 
     S3Credentials(Path directory, Region region, SdkHttpClient http) {
-        id = new MountedFile("access key ID", directory.resolve("AWS_ACCESS_KEY_ID"));
-        key = new MountedFile("secret access key", directory.resolve("AWS_SECRET_ACCESS_KEY"));
-        pod = identity(region, http);
+        accessKeyIdFile = new MountedFile("access key ID", directory.resolve("AWS_ACCESS_KEY_ID"));
+        secretKeyFile = new MountedFile("secret access key", directory.resolve("AWS_SECRET_ACCESS_KEY"));
+        podIdentity = findPodIdentity(region, http);
     }
 
     /** Uses the environment variables that are set for a service account with a role, or by the user in local mode. */
-    private static Optional<AwsCredentialsProvider> identity(Region region, SdkHttpClient http) {
+    private static Optional<AwsCredentialsProvider> findPodIdentity(Region region, SdkHttpClient http) {
         if (isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)) {
             return Optional.of(EnvironmentVariableCredentialsProvider.create());
         }
@@ -61,33 +61,34 @@ final class S3Credentials implements AwsCredentialsProvider {
     @Override
     public AwsCredentials resolveCredentials() {
         try {
-            Optional<String> user = id.text();
-            Optional<String> secret = key.text();
-            if (user.isEmpty() && secret.isEmpty()) {
+            Optional<String> accessKeyId = accessKeyIdFile.text();
+            Optional<String> secretKey = secretKeyFile.text();
+            if (accessKeyId.isEmpty() && secretKey.isEmpty()) {
                 return podCredentials();
             }
-            if (user.isEmpty() || secret.isEmpty()) {
-                throw (user.isEmpty() ? id : key)
+            if (accessKeyId.isEmpty() || secretKey.isEmpty()) {
+                throw (accessKeyId.isEmpty() ? accessKeyIdFile : secretKeyFile)
                         .failed(
                                 "does not exist",
                                 "Mount both files, or neither of them to use the identity of the pod.",
                                 null);
             }
-            Redaction.learn(user.get(), secret.get());
-            return AwsBasicCredentials.create(user.get(), secret.get());
+            Redaction.learn(accessKeyId.get(), secretKey.get());
+            return AwsBasicCredentials.create(accessKeyId.get(), secretKey.get());
         } catch (ExplainedException e) {
             throw SdkClientException.create(e.getMessage(), e);
         }
     }
 
     private AwsCredentials podCredentials() throws ExplainedException {
-        if (pod.isEmpty()) {
+        if (podIdentity.isEmpty()) {
             throw new ExplainedException(
-                    "There are no credentials: " + id.path() + " does not exist, and the pod has no identity",
+                    "There are no credentials: " + accessKeyIdFile.path()
+                            + " does not exist, and the pod has no identity",
                     "Mount the Secret with the access key, or give a role to the service account of the daemon.");
         }
         try {
-            return pod.get().resolveCredentials();
+            return podIdentity.get().resolveCredentials();
         } catch (RuntimeException e) {
             throw new ExplainedException(
                     "The identity of the pod cannot be used: " + e.getMessage(),

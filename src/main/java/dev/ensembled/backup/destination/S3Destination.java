@@ -96,7 +96,7 @@ final class S3Destination implements Destination {
             throw new IOException("cannot write " + this + key + ": it has " + size
                     + " bytes, and a bucket takes at most " + MAX_BYTES + ". Use a directory as the destination.");
         }
-        request("write", key, () -> {
+        execute("write", key, () -> {
             try (InputStream in = content.open()) {
                 if (size <= PART_BYTES) {
                     put(bucket.prefix() + key, Part.read(in, new byte[(int) size], size));
@@ -110,16 +110,16 @@ final class S3Destination implements Destination {
         });
     }
 
-    private void put(String key, Part whole) throws IOException {
-        PutObjectResponse stored = client.putObject(
+    private void put(String key, Part part) throws IOException {
+        PutObjectResponse response = client.putObject(
                 put -> put.bucket(bucket.name())
                         .key(key)
-                        .contentMD5(whole.header())
+                        .contentMD5(part.md5Header())
                         .serverSideEncryption(bucket.encryption().orElse(null))
                         .ssekmsKeyId(bucket.kmsKey().orElse(null)),
-                whole.body());
+                part.body());
         try {
-            whole.requireStored(stored.eTag(), stored.serverSideEncryptionAsString());
+            part.verifyETag(response.eTag(), response.serverSideEncryptionAsString());
         } catch (IOException e) {
             cleanUp(
                     e,
@@ -138,13 +138,13 @@ final class S3Destination implements Destination {
         try {
             List<CompletedPart> parts = new ArrayList<>();
             byte[] buffer = new byte[PART_BYTES];
-            for (long remaining = size; remaining > 0; remaining -= PART_BYTES) {
-                parts.add(putPart(key, upload, parts.size() + 1, Part.read(in, buffer, remaining)));
+            for (long remainingBytes = size; remainingBytes > 0; remainingBytes -= PART_BYTES) {
+                parts.add(putPart(key, upload, parts.size() + 1, Part.read(in, buffer, remainingBytes)));
             }
             client.completeMultipartUpload(complete -> complete.bucket(bucket.name())
                     .key(key)
                     .uploadId(upload.uploadId())
-                    .multipartUpload(all -> all.parts(parts)));
+                    .multipartUpload(multipart -> multipart.parts(parts)));
         } catch (IOException | RuntimeException e) {
             cleanUp(
                     e,
@@ -156,18 +156,18 @@ final class S3Destination implements Destination {
 
     private CompletedPart putPart(String key, CreateMultipartUploadResponse upload, int number, Part part)
             throws IOException {
-        UploadPartResponse stored = client.uploadPart(
+        UploadPartResponse response = client.uploadPart(
                 put -> put.bucket(bucket.name())
                         .key(key)
                         .uploadId(upload.uploadId())
                         .partNumber(number)
-                        .contentMD5(part.header()),
+                        .contentMD5(part.md5Header()),
                 part.body());
-        part.requireStored(
-                stored.eTag(),
-                Optional.ofNullable(stored.serverSideEncryptionAsString())
+        part.verifyETag(
+                response.eTag(),
+                Optional.ofNullable(response.serverSideEncryptionAsString())
                         .orElse(upload.serverSideEncryptionAsString()));
-        return CompletedPart.builder().partNumber(number).eTag(stored.eTag()).build();
+        return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
     }
 
     /** The credentials may lack permission to clean up, and that must not hide why the upload failed. */
@@ -182,11 +182,11 @@ final class S3Destination implements Destination {
     /** The content of one request, with its MD5 in hexadecimal. */
     private record Part(RequestBody body, String md5) {
         /** Reads the next part, up to the size of the buffer. The part is valid until the buffer is reused. */
-        static Part read(InputStream in, byte[] buffer, long remaining) throws IOException {
-            int length = (int) Math.min(buffer.length, remaining);
-            int read = in.readNBytes(buffer, 0, length);
-            if (read < length) {
-                throw new EOFException("the content ends " + (remaining - read) + " bytes early");
+        static Part read(InputStream in, byte[] buffer, long remainingBytes) throws IOException {
+            int length = (int) Math.min(buffer.length, remainingBytes);
+            int bytesRead = in.readNBytes(buffer, 0, length);
+            if (bytesRead < length) {
+                throw new EOFException("the content ends " + (remainingBytes - bytesRead) + " bytes early");
             }
             return new Part(
                     RequestBody.fromContentProvider(
@@ -194,7 +194,7 @@ final class S3Destination implements Destination {
                     HexFormat.of().formatHex(Md5Utils.computeMD5Hash(new ByteArrayInputStream(buffer, 0, length))));
         }
 
-        String header() {
+        String md5Header() {
             return Base64.getEncoder().encodeToString(HexFormat.of().parseHex(md5));
         }
 
@@ -202,7 +202,7 @@ final class S3Destination implements Destination {
          * Not every server checks Content-MD5. The ETag is the MD5 of the stored content, unless the server encrypts it
          * or uses a different ETag format.
          */
-        void requireStored(String eTag, String encryption) throws IOException {
+        void verifyETag(String eTag, String encryption) throws IOException {
             Matcher tag = MD5_TAG.matcher(String.valueOf(eTag));
             if (encryption == null && tag.matches() && !tag.group(1).equalsIgnoreCase(md5)) {
                 throw new IOException("the server stored different content than was sent: its ETag is " + tag.group(1)
@@ -213,7 +213,7 @@ final class S3Destination implements Destination {
 
     @Override
     public InputStream read(String key) throws IOException {
-        return request(
+        return execute(
                 "read",
                 key,
                 () -> client.getObject(get -> get.bucket(bucket.name()).key(bucket.prefix() + key)));
@@ -221,31 +221,31 @@ final class S3Destination implements Destination {
 
     @Override
     public SortedMap<String, Long> list(String prefix) throws IOException {
-        return request("list", prefix, () -> {
-            SortedMap<String, Long> found = new TreeMap<>();
+        return execute("list", prefix, () -> {
+            SortedMap<String, Long> sizes = new TreeMap<>();
             for (S3Object object : client.listObjectsV2Paginator(
                             list -> list.bucket(bucket.name()).prefix(bucket.prefix() + prefix))
                     .contents()) {
-                found.put(object.key().substring(bucket.prefix().length()), object.size());
+                sizes.put(object.key().substring(bucket.prefix().length()), object.size());
             }
-            return found;
+            return sizes;
         });
     }
 
     @Override
     public void delete(String key) throws IOException {
-        request(
+        execute(
                 "delete",
                 key,
                 () -> client.deleteObject(delete -> delete.bucket(bucket.name()).key(bucket.prefix() + key)));
     }
 
-    private <T> T request(String what, String key, Supplier<T> request) throws IOException {
+    private <T> T execute(String operation, String key, Supplier<T> request) throws IOException {
         try {
             return request.get();
         } catch (RuntimeException e) {
             // A response that is not valid S3 can cause any exception.
-            throw S3Failure.of("cannot " + what + " " + this + key, e);
+            throw S3Failure.of("cannot " + operation + " " + this + key, e);
         }
     }
 

@@ -18,32 +18,32 @@ final class S3Failure {
     /**
      * Returns the exception for a failed request.
      *
-     * @param what describes the operation that failed
+     * @param operation describes the operation that failed
      */
-    static IOException of(String what, Exception failure) {
+    static IOException of(String operation, Exception failure) {
         if (failure instanceof AbortedException) {
-            return (IOException) new InterruptedIOException(what + ": interrupted").initCause(failure);
+            return (IOException) new InterruptedIOException(operation + ": interrupted").initCause(failure);
         }
-        return new IOException(DisplayText.sentences(what + ": " + explain(failure)), failure);
+        return new IOException(DisplayText.sentences(operation + ": " + explain(failure)), failure);
     }
 
     private static String explain(Exception failure) {
         if (failure instanceof AwsServiceException error) {
             return explainResponse(error);
         }
-        return find(ExplainedException.class, failure)
+        return findCause(ExplainedException.class, failure)
                 .map(cause -> cause.getMessage() + ". " + cause.toDo())
-                .or(() -> find(ConnectException.class, failure)
+                .or(() -> findCause(ConnectException.class, failure)
                         .map(cause ->
                                 "no connection to the server. Check the endpoint, and that the network policy of the"
                                         + " daemon allows its port."))
-                .or(() -> find(SSLException.class, failure)
+                .or(() -> findCause(SSLException.class, failure)
                         .map(cause -> cause.getMessage() + ". Check the endpoint, and ca.crt in the credentials."))
-                .or(() -> find(IOException.class, failure).map(Throwable::getMessage))
+                .or(() -> findCause(IOException.class, failure).map(Throwable::getMessage))
                 .orElseGet(failure::toString);
     }
 
-    private static <T extends Throwable> Optional<T> find(Class<T> type, Throwable failure) {
+    private static <T extends Throwable> Optional<T> findCause(Class<T> type, Throwable failure) {
         Throwable cause = failure;
         while (cause != null && !type.isInstance(cause)) {
             cause = cause.getCause();
@@ -56,10 +56,10 @@ final class S3Failure {
         String code = details.map(AwsErrorDetails::errorCode).orElse("");
         String message = details.map(AwsErrorDetails::errorMessage).orElse("no reason");
         return "the server answered " + error.statusCode() + " " + code + " (" + message + "). "
-                + toDo(error.statusCode(), code);
+                + remedyFor(error.statusCode(), code);
     }
 
-    private static String toDo(int status, String code) {
+    private static String remedyFor(int status, String code) {
         return switch (code) {
             case "NoSuchBucket" -> "Create the bucket, or correct its name.";
             case "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException" ->

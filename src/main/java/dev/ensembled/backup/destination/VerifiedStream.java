@@ -13,7 +13,7 @@ import java.util.HexFormat;
 public final class VerifiedStream extends InputStream {
     private final InputStream in;
     private final long size;
-    private final String expected;
+    private final String expectedSha256;
     private final MessageDigest digest = sha256();
     private long count;
     private String sha256;
@@ -21,12 +21,12 @@ public final class VerifiedStream extends InputStream {
     /**
      * Creates a stream.
      *
-     * @param expected the expected checksum; null if it is not known yet
+     * @param expectedSha256 the expected checksum; null if it is not known yet
      */
-    public VerifiedStream(InputStream in, long size, String expected) {
+    public VerifiedStream(InputStream in, long size, String expectedSha256) {
         this.in = in;
         this.size = size;
-        this.expected = expected;
+        this.expectedSha256 = expectedSha256;
     }
 
     private static MessageDigest sha256() {
@@ -44,8 +44,8 @@ public final class VerifiedStream extends InputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
+        byte[] singleByte = new byte[1];
+        return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xff;
     }
 
     @Override
@@ -53,27 +53,28 @@ public final class VerifiedStream extends InputStream {
         if (length == 0 || sha256 != null) {
             return length == 0 ? 0 : -1;
         }
-        int read = in.read(buffer, offset, (int) Math.min(length, size - count));
-        if (read < 0) {
+        int bytesRead = in.read(buffer, offset, (int) Math.min(length, size - count));
+        if (bytesRead < 0) {
             throw new IOException("the content ends after " + count + " of " + size + " bytes");
         }
-        digest.update(buffer, offset, read);
-        count += read;
+        digest.update(buffer, offset, bytesRead);
+        count += bytesRead;
         if (count == size) {
             finish();
         }
-        return read;
+        return bytesRead;
     }
 
     private void finish() throws IOException {
-        String found = HexFormat.of().formatHex(digest.digest());
+        String actualSha256 = HexFormat.of().formatHex(digest.digest());
         if (in.read() >= 0) {
             throw new IOException("the content has more than " + size + " bytes");
         }
-        if (expected != null && !expected.equals(found)) {
-            throw new IOException("the content is damaged: its SHA-256 is " + found + " instead of " + expected);
+        if (expectedSha256 != null && !expectedSha256.equals(actualSha256)) {
+            throw new IOException(
+                    "the content is damaged: its SHA-256 is " + actualSha256 + " instead of " + expectedSha256);
         }
-        sha256 = found;
+        sha256 = actualSha256;
     }
 
     @Override

@@ -14,35 +14,36 @@ import java.util.concurrent.TimeUnit;
  */
 final class WatchedStream extends FilterInputStream {
     private final Duration stallTimeout;
-    private final boolean sent;
+    private final boolean isUpload;
     private volatile long lastProgress = System.nanoTime();
-    private volatile boolean waiting;
+    private volatile boolean isReading;
     private volatile boolean closed;
     private volatile IOException failure;
 
-    private WatchedStream(InputStream in, Duration stallTimeout, boolean sent) {
+    private WatchedStream(InputStream in, Duration stallTimeout, boolean isUpload) {
         super(in);
         this.stallTimeout = stallTimeout;
-        this.sent = sent;
+        this.isUpload = isUpload;
     }
 
-    static WatchedStream sent(InputStream in, Duration stallTimeout) {
+    static WatchedStream forUpload(InputStream in, Duration stallTimeout) {
         return new WatchedStream(in, stallTimeout, true);
     }
 
-    static WatchedStream received(InputStream in, Duration stallTimeout) {
+    static WatchedStream forDownload(InputStream in, Duration stallTimeout) {
         return new WatchedStream(in, stallTimeout, false);
     }
 
     /** Starts watching, and runs {@code abort} if the transfer stalls. */
-    void whenStalled(Runnable abort) {
-        long idle = sent || waiting ? System.nanoTime() - lastProgress : 0;
-        long remaining = stallTimeout.toNanos() - idle;
+    void onStall(Runnable abort) {
+        long idleNanos = isUpload || isReading ? System.nanoTime() - lastProgress : 0;
+        long remainingNanos = stallTimeout.toNanos() - idleNanos;
         if (closed) {
             return;
         }
-        if (remaining > 0) {
-            CompletableFuture.delayedExecutor(remaining, TimeUnit.NANOSECONDS).execute(() -> whenStalled(abort));
+        if (remainingNanos > 0) {
+            CompletableFuture.delayedExecutor(remainingNanos, TimeUnit.NANOSECONDS)
+                    .execute(() -> onStall(abort));
             return;
         }
         failure = new HttpTimeoutException("nothing was transferred for " + stallTimeout.toSeconds() + " s");
@@ -51,22 +52,22 @@ final class WatchedStream extends FilterInputStream {
 
     /** Throws the local failure that aborted the transfer, if there was one. */
     void requireNoFailure() throws IOException {
-        IOException known = failure;
-        if (known != null) {
-            throw known;
+        IOException recordedFailure = failure;
+        if (recordedFailure != null) {
+            throw recordedFailure;
         }
     }
 
     @Override
     public int read() throws IOException {
-        byte[] single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
+        byte[] singleByte = new byte[1];
+        return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xff;
     }
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
         lastProgress = System.nanoTime();
-        waiting = true;
+        isReading = true;
         try {
             int count = super.read(buffer, offset, length);
             lastProgress = System.nanoTime();
@@ -78,7 +79,7 @@ final class WatchedStream extends FilterInputStream {
             failure = e instanceof IOException io ? io : new IOException(e);
             throw failure;
         } finally {
-            waiting = false;
+            isReading = false;
         }
     }
 

@@ -19,28 +19,28 @@ import dev.ensembled.zookeeper.ServerDescription;
 import java.util.List;
 
 /**
- * The draft of a spec for adopting an existing ensemble. Pure.
+ * The draft of a spec for adopting an existing ensemble.
  *
  * @param resource the resource, to be written to a file
- * @param notes the settings of the ensemble that the resource does not carry over; each names a field
+ * @param notes notes about existing settings that the resource does not carry over; each note names a field
  * @param obstacles why the ensemble cannot be adopted as it is; the resource is usable only if there are none
  */
 public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> obstacles) {
-    private static final String NEWEST_OF_3_8 = "3.8.6";
-    private static final String NEWEST_OF_3_9 = "3.9.5";
+    private static final String LATEST_3_8 = "3.8.6";
+    private static final String LATEST_3_9 = "3.9.5";
 
     public AdoptionDraft {
         notes = List.copyOf(notes);
         obstacles = List.copyOf(obstacles);
     }
 
-    public static AdoptionDraft of(FoundEnsemble found) {
+    public static AdoptionDraft of(FoundEnsemble source) {
         Remarks remarks = new Remarks();
         ObjectNode resource = JsonNodeFactory.instance.objectNode();
         resource.put("apiVersion", ZooKeeperEnsemble.API_VERSION);
         resource.put("kind", "ZooKeeperEnsemble");
-        resource.putObject("metadata").put("namespace", found.namespace()).put("name", found.name());
-        resource.set("spec", spec(found, remarks));
+        resource.putObject("metadata").put("namespace", source.namespace()).put("name", source.name());
+        resource.set("spec", draftSpec(source, remarks));
         if (remarks.obstacles().isEmpty()) {
             validate(resource, remarks);
         }
@@ -72,13 +72,13 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
                         + " After the adoption, change the groups and weights in spec.config, or spec.voters"));
     }
 
-    private static ObjectNode spec(FoundEnsemble found, Remarks remarks) {
-        ServerDescription server = found.server();
-        DraftedMembers members = DraftedMembers.of(server, found.statefulSet(), remarks);
-        DraftedLayout layout = new DraftedLayout(found, members.ports(), remarks);
+    private static ObjectNode draftSpec(FoundEnsemble source, Remarks remarks) {
+        ServerDescription server = source.server();
+        DraftedMembers members = DraftedMembers.of(server, source.statefulSet(), remarks);
+        DraftedLayout layout = new DraftedLayout(source, members.ports(), remarks);
         DraftedSettings settings = new DraftedSettings(server, remarks);
         ObjectNode jvm = settings.jvm();
-        DraftedPods pods = new DraftedPods(found, jvm.path("heap").asText(), remarks);
+        DraftedPods pods = new DraftedPods(source, jvm.path("heap").asText(), remarks);
         DraftedSecurity security = new DraftedSecurity(server, remarks);
         security.check();
 
@@ -89,38 +89,39 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
         layout.writeDirectories(server, adopt);
 
         ObjectNode spec = JsonNodeFactory.instance.objectNode();
-        spec.put("version", version(server.version(), remarks));
+        spec.put("version", chooseVersion(server.version(), remarks));
         members.write(spec);
         ObjectNode config = settings.config();
         members.writeVotes(config);
-        put(spec, "config", config);
-        put(spec, "jvm", jvm);
-        put(spec, "credentials", security.credentials(found.name()));
-        put(spec, "storage", layout.storage(adopt));
-        put(spec, "podTemplate", pods.template());
-        put(spec, "allow", members.allow());
+        putIfNotEmpty(spec, "config", config);
+        putIfNotEmpty(spec, "jvm", jvm);
+        putIfNotEmpty(spec, "credentials", security.credentials(source.name()));
+        putIfNotEmpty(spec, "storage", layout.storage(adopt));
+        putIfNotEmpty(spec, "podTemplate", pods.template());
+        putIfNotEmpty(spec, "allow", members.allow());
         spec.set("adopt", adopt);
         pods.noteOmissions();
         return spec;
     }
 
     /** Returns the version that the servers run if it is supported, or else the next supported version. */
-    private static String version(String running, Remarks remarks) {
-        if (VersionRule.isSupported(running)) {
-            return running;
+    private static String chooseVersion(String runningVersion, Remarks remarks) {
+        if (VersionRule.isSupported(runningVersion)) {
+            return runningVersion;
         }
-        if (running.matches("3\\.[0-4]\\..*")) {
-            remarks.obstacle("the servers run " + running + ", and ensembled adopts 3.5 and later: upgrade them first");
-            return running;
+        if (runningVersion.matches("3\\.[0-4]\\..*")) {
+            remarks.obstacle(
+                    "the servers run " + runningVersion + ", and ensembled adopts 3.5 and later: upgrade them first");
+            return runningVersion;
         }
-        String next = running.startsWith("3.9.") ? NEWEST_OF_3_9 : NEWEST_OF_3_8;
-        remarks.note(
-                "the servers run " + running + ", which ensembled does not support: the restart that adopts a server"
-                        + " also upgrades it to " + next);
-        return next;
+        String upgradeVersion = runningVersion.startsWith("3.9.") ? LATEST_3_9 : LATEST_3_8;
+        remarks.note("the servers run " + runningVersion
+                + ", which ensembled does not support: the restart that adopts a server" + " also upgrades it to "
+                + upgradeVersion);
+        return upgradeVersion;
     }
 
-    private static void put(ObjectNode spec, String field, ObjectNode value) {
+    private static void putIfNotEmpty(ObjectNode spec, String field, ObjectNode value) {
         if (!value.isEmpty()) {
             spec.set(field, value);
         }

@@ -40,33 +40,33 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         }
         found.services().forEach(service -> checkSelector(service, selector));
         writeServices(adopt);
-        writeBudget(adopt);
+        writePdb(adopt);
     }
 
     /** Adopts up to two Services: the headless one that gives the servers their host names, and one for clients. */
     private void writeServices(ObjectNode adopt) {
-        String headless = found.statefulSet().at("/spec/serviceName").asText();
-        String clients = found.services().stream()
-                .filter(service -> !isHeadless(service) && found.selectsEveryPod(service) && isForClients(service))
+        String headlessName = found.statefulSet().at("/spec/serviceName").asText();
+        String clientServiceName = found.services().stream()
+                .filter(service -> !isHeadless(service) && found.selectsEveryPod(service) && isClientService(service))
                 .map(FoundEnsemble::name)
-                .filter(name -> !name.equals(headless))
+                .filter(name -> !name.equals(headlessName))
                 .findFirst()
-                .orElseGet(() -> newService(headless));
-        adopt.put("headlessService", headless);
-        adopt.put("clientService", clients);
+                .orElseGet(() -> chooseClientServiceName(headlessName));
+        adopt.put("headlessService", headlessName);
+        adopt.put("clientService", clientServiceName);
         found.services().forEach(service -> {
-            if (List.of(headless, clients).contains(name(service))) {
+            if (List.of(headlessName, clientServiceName).contains(name(service))) {
                 checkPorts(service);
             } else {
                 remarks.note("Service/" + name(service)
                         + " also selects the pods: it stays, and ensembled does not manage it");
-                checkTargets(service);
+                checkTargetPorts(service);
             }
-            if (name(service).equals(headless) && !isHeadless(service)) {
-                remarks.obstacle(
-                        "Service/" + headless + ", the serviceName of the StatefulSet, is not headless, so the servers"
-                                + " have no host names: create another Service for the clients, and then this one again with"
-                                + " clusterIP: None");
+            if (name(service).equals(headlessName) && !isHeadless(service)) {
+                remarks.obstacle("Service/" + headlessName
+                        + ", the serviceName of the StatefulSet, is not headless, so the servers"
+                        + " have no host names: create another Service for the clients, and then this one again with"
+                        + " clusterIP: None");
             }
         });
     }
@@ -76,10 +76,10 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
     }
 
     /** Returns the name of the client Service that ensembled will create. */
-    private String newService(String headless) {
-        boolean taken = headless.equals(found.name())
+    private String chooseClientServiceName(String headlessName) {
+        boolean nameInUse = headlessName.equals(found.name())
                 || found.services().stream().map(FoundEnsemble::name).anyMatch(found.name()::equals);
-        String name = taken ? found.name() + "-client" : found.name();
+        String name = nameInUse ? found.name() + "-client" : found.name();
         remarks.note("there is no Service for clients: ensembled creates Service/" + name);
         return name;
     }
@@ -87,10 +87,10 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
     /** A Service would lose the restarted pods if it selects them by a label that will be missing or different. */
     private void checkSelector(JsonNode service, JsonNode selector) {
         service.at("/spec/selector").fieldNames().forEachRemaining(label -> {
-            boolean kept = PodTemplateRule.ownsLabel(label)
+            boolean isPreserved = PodTemplateRule.ownsLabel(label)
                     ? selector.has(label) || PER_POD_LABELS.contains(label)
                     : found.podLabels().has(label);
-            if (!kept) {
+            if (!isPreserved) {
                 remarks.obstacle("Service/" + name(service) + " selects the pods by the label " + label
                         + ", which restarted pods do not have, or with another value: remove it from the selector of the"
                         + " Service first");
@@ -101,13 +101,13 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
     /**
      * An unmanaged Service with a named targetPort keeps working only if the restarted pods have a port of that name.
      */
-    private void checkTargets(JsonNode service) {
-        Map<String, Integer> restarted =
+    private void checkTargetPorts(JsonNode service) {
+        Map<String, Integer> portsAfterRestart =
                 Map.of("client", ports.client(), "quorum", ports.quorum(), "election", ports.election());
         elements(service.at("/spec/ports"))
                 .map(port -> port.path("targetPort").asText())
                 .forEach(target -> found.port(target)
-                        .filter(number -> !number.equals(restarted.get(target)))
+                        .filter(number -> !number.equals(portsAfterRestart.get(target)))
                         .ifPresent(number -> reportLostTarget("Service/" + name(service), target, number)));
     }
 
@@ -128,30 +128,31 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         elements(service.at("/spec/ports")).forEach(port -> {
             int number = port.path("port").asInt();
             String target = port.path("targetPort").asText("" + number);
-            boolean kept =
+            boolean isPreserved =
                     List.of(ports.client(), ports.quorum(), ports.election()).contains(number);
-            if (!kept && found.isPort(target, ports.client())) {
+            if (!isPreserved && found.isPort(target, ports.client())) {
                 remarks.obstacle(
                         "Service/" + name(service) + " has the port " + number + " for clients, and the servers have "
                                 + ports.client() + ": add the port " + ports.client()
                                 + " to the Service, move the clients to it, and remove the other one first");
-            } else if (!kept) {
+            } else if (!isPreserved) {
                 remarks.note("port " + number + " of Service/" + name(service) + " is not taken over");
             }
         });
     }
 
-    private boolean isForClients(JsonNode service) {
+    private boolean isClientService(JsonNode service) {
         return elements(service.at("/spec/ports"))
                 .anyMatch(port -> found.isPort(
                         port.path("targetPort").asText(port.path("port").asText()), ports.client()));
     }
 
-    private void writeBudget(ObjectNode adopt) {
-        List<String> budgets = found.budgets().stream().map(FoundEnsemble::name).toList();
-        budgets.stream().findFirst().ifPresent(name -> adopt.put("budget", name));
-        if (budgets.size() > 1) {
-            remarks.obstacle("several PodDisruptionBudgets cover the pods (" + String.join(", ", budgets)
+    private void writePdb(ObjectNode adopt) {
+        List<String> pdbNames =
+                found.budgets().stream().map(FoundEnsemble::name).toList();
+        pdbNames.stream().findFirst().ifPresent(name -> adopt.put("budget", name));
+        if (pdbNames.size() > 1) {
+            remarks.obstacle("several PodDisruptionBudgets cover the pods (" + String.join(", ", pdbNames)
                     + "), and Kubernetes evicts no such pod: delete all but one");
         }
     }
@@ -159,18 +160,18 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
     /** Writes the locations of the snapshots and of the transaction log. */
     void writeDirectories(ServerDescription server, ObjectNode adopt) {
         String dataPath = server.settings().getOrDefault("dataDir", "");
-        Optional<VolumeDirectory> data = directory("data", dataPath);
-        Optional<VolumeDirectory> log = directory("log", server.settings().getOrDefault("dataLogDir", dataPath));
+        Optional<VolumeDirectory> data = findDirectory("data", dataPath);
+        Optional<VolumeDirectory> log = findDirectory("log", server.settings().getOrDefault("dataLogDir", dataPath));
         data.ifPresent(directory -> put(adopt, "data", directory));
         log.filter(directory -> !data.equals(Optional.of(directory)))
                 .ifPresent(directory -> put(adopt, "log", directory));
     }
 
-    private Optional<VolumeDirectory> directory(String what, String path) {
+    private Optional<VolumeDirectory> findDirectory(String directoryKind, String path) {
         Optional<VolumeDirectory> directory = VolumeDirectory.of(found.container(), path)
-                .filter(candidate -> template(candidate.volume()).isPresent());
+                .filter(candidate -> findTemplate(candidate.volume()).isPresent());
         if (directory.isEmpty()) {
-            remarks.obstacle("the " + what + " directory " + path
+            remarks.obstacle("the " + directoryKind + " directory " + path
                     + " is not on one of the StatefulSet's volumeClaimTemplates, so it is lost with the pod");
         }
         return directory;
@@ -188,9 +189,9 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         String data = adopt.at("/data/claimTemplate").asText();
         String log = adopt.at("/log/claimTemplate").asText(data);
         ObjectNode storage = JsonNodeFactory.instance.objectNode();
-        template(data).ifPresent(template -> volume(template, storage));
+        findTemplate(data).ifPresent(template -> writeVolume(template, storage));
         if (!log.equals(data)) {
-            template(log).ifPresent(template -> volume(template, storage.putObject("log")));
+            findTemplate(log).ifPresent(template -> writeVolume(template, storage.putObject("log")));
         }
         templates()
                 .filter(template -> !List.of(data, log).contains(name(template)))
@@ -199,7 +200,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         return storage;
     }
 
-    private Optional<JsonNode> template(String name) {
+    private Optional<JsonNode> findTemplate(String name) {
         return templates().filter(template -> name(template).equals(name)).findFirst();
     }
 
@@ -207,7 +208,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         return elements(found.statefulSet().at("/spec/volumeClaimTemplates"));
     }
 
-    private static void volume(JsonNode template, ObjectNode storage) {
+    private static void writeVolume(JsonNode template, ObjectNode storage) {
         storage.put("size", template.at("/spec/resources/requests/storage").asText());
         JsonNode storageClass = template.at("/spec/storageClassName");
         if (storageClass.isTextual()) {

@@ -25,8 +25,8 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
     private static final Pattern VOTES = Pattern.compile("(group|weight)\\..*");
     private static final Pattern ORDINAL = Pattern.compile("^[^.]*-(\\d+)(\\.|$)");
 
-    /** Reads the membership of the servers of a StatefulSet. */
-    static DraftedMembers of(ServerDescription server, JsonNode set, Remarks remarks) {
+    /** Parses the membership that a StatefulSet's server reports. */
+    static DraftedMembers of(ServerDescription server, JsonNode statefulSet, Remarks remarks) {
         SortedSet<Integer> voters = new TreeSet<>();
         SortedSet<Integer> observers = new TreeSet<>();
         Set<Integer> firstIds = new HashSet<>();
@@ -45,68 +45,68 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
             int id = Integer.parseInt(member.group(1));
             ("observer".equals(member.group(5)) ? observers : voters).add(id);
             // A single server is always in the first pod, whatever its host name, which is often localhost.
-            firstIds.add(replicas(set) == 1 ? id : firstId(id, member.group(2)));
-            ports.add(ports(
+            firstIds.add(replicas(statefulSet) == 1 ? id : deriveFirstId(id, member.group(2)));
+            ports.add(parsePorts(
                     member,
                     server.settings()
                             .getOrDefault("clientPort", Ports.USUAL.client().toString())));
         }
-        checkPods(set, voters.size() + observers.size(), remarks);
-        int first = first(firstIds, voters, observers, remarks);
-        if (first != 1 && !votes.isEmpty()) {
-            remarks.obstacle(
-                    "the ids begin with " + first + ", and ensembled supports groups and weights only for ids from 1");
+        checkPods(statefulSet, voters.size() + observers.size(), remarks);
+        int startId = checkIds(firstIds, voters, observers, remarks);
+        if (startId != 1 && !votes.isEmpty()) {
+            remarks.obstacle("the ids begin with " + startId
+                    + ", and ensembled supports groups and weights only for ids from 1");
         }
-        return new DraftedMembers(voters.size(), observers.size(), first, commonPorts(ports, remarks), votes);
+        return new DraftedMembers(voters.size(), observers.size(), startId, commonPorts(ports, remarks), votes);
     }
 
-    private static void checkPods(JsonNode set, int servers, Remarks remarks) {
-        int replicas = replicas(set);
+    private static void checkPods(JsonNode statefulSet, int servers, Remarks remarks) {
+        int replicas = replicas(statefulSet);
         if (servers != replicas) {
             remarks.obstacle("the membership has " + servers + " servers, and the StatefulSet " + replicas
                     + " replicas: make them equal first");
         }
-        if (set.at("/spec/ordinals/start").asInt() != 0) {
+        if (statefulSet.at("/spec/ordinals/start").asInt() != 0) {
             remarks.obstacle("the StatefulSet has spec.ordinals.start, and the pods of ensembled are numbered from 0");
         }
     }
 
-    private static int replicas(JsonNode set) {
-        return set.at("/spec/replicas").asInt(1);
+    private static int replicas(JsonNode statefulSet) {
+        return statefulSet.at("/spec/replicas").asInt(1);
     }
 
     /**
-     * Derives the id of the first pod's server, assuming consecutive ids. Negative if the host is not a StatefulSet
-     * pod.
+     * Derives the id of the first pod's server, assuming consecutive ids. Returns a negative number if the host is not
+     * a StatefulSet pod.
      */
-    private static int firstId(int id, String host) {
+    private static int deriveFirstId(int id, String host) {
         Matcher ordinal = ORDINAL.matcher(host);
         return ordinal.find() ? id - Integer.parseInt(ordinal.group(1)) : -1;
     }
 
     /** Returns the id of the first pod's server, after checking that all ids and roles can be derived from it. */
-    private static int first(
+    private static int checkIds(
             Set<Integer> firstIds, SortedSet<Integer> voters, SortedSet<Integer> observers, Remarks remarks) {
-        int first = firstIds.stream().findFirst().orElse(1);
+        int startId = firstIds.stream().findFirst().orElse(1);
         SortedSet<Integer> ids = new TreeSet<>(voters);
         ids.addAll(observers);
-        if (firstIds.size() > 1 || first < 0 || !isRange(ids, first)) {
+        if (firstIds.size() > 1 || startId < 0 || !isRange(ids, startId)) {
             remarks.obstacle(
                     "the ids of the servers do not follow from their pods: ensembled adopts ensembles whose ids"
                             + " increase by 1 from pod to pod");
-        } else if (!isRange(voters, first)) {
+        } else if (!isRange(voters, startId)) {
             remarks.obstacle(
                     "the servers " + observers + " observe, and not those with the highest ids: ensembled adopts"
                             + " ensembles in which the first servers vote and the last ones observe");
         }
-        return first;
+        return startId;
     }
 
-    private static boolean isRange(SortedSet<Integer> ids, int first) {
-        return ids.isEmpty() || (ids.first() == first && ids.last() == first + ids.size() - 1);
+    private static boolean isRange(SortedSet<Integer> ids, int startId) {
+        return ids.isEmpty() || (ids.first() == startId && ids.last() == startId + ids.size() - 1);
     }
 
-    private static Ports ports(Matcher member, String clientPort) {
+    private static Ports parsePorts(Matcher member, String clientPort) {
         return new Ports(
                 Integer.valueOf(member.group(6) == null ? clientPort : member.group(6)),
                 Integer.valueOf(member.group(3)),

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Drafts the field {@code podTemplate}, and notes what it does not carry over from the existing pods.
  *
- * @param heap the heap size of the servers
+ * @param heap the servers' heap size
  */
 record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
     /** Pod fields that are copied unchanged. */
@@ -28,7 +28,7 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
             "topologySpreadConstraints");
 
     /** Fields that need no note, because Kubernetes sets them or ensembled covers their purpose differently. */
-    private static final Set<String> WITHOUT_REMARK = Set.of(
+    private static final Set<String> IGNORED_FIELDS = Set.of(
             "containers",
             "dnsPolicy",
             "enableServiceLinks",
@@ -51,7 +51,7 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
                 .filter(field -> !found.podSpec().path(field).isEmpty()
                         || found.podSpec().path(field).isTextual())
                 .forEach(field -> pod.set(field, found.podSpec().get(field)));
-        ObjectNode server = server();
+        ObjectNode server = serverContainer();
         if (!server.isEmpty()) {
             pod.putArray("containers").addObject().put("name", "zookeeper").setAll(server);
         }
@@ -75,13 +75,13 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         return labels;
     }
 
-    private ObjectNode server() {
+    private ObjectNode serverContainer() {
         ObjectNode server = JsonNodeFactory.instance.objectNode();
         JsonNode resources = found.container().path("resources");
         if (!resources.isEmpty()) {
             ObjectNode copy = resources.deepCopy();
             if (copy.at("/limits/memory").isMissingNode()) {
-                // An explicit null, or ensembled would set a default limit
+                // Without an explicit null, ensembled would set a default limit
                 copy.withObject("/limits").putNull("memory");
             } else if (!heap.isEmpty()
                     && !ContainerMemory.isEnough(copy.at("/limits/memory").asText(), heap)) {
@@ -146,12 +146,12 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         remarks.note("the image " + server.path("image").asText()
                 + " is replaced by the official image of the same version; spec.image names another one");
         elements(found.podSpec().path("containers"))
-                .filter(other -> !other.equals(server))
-                .forEach(other ->
-                        remarks.note("the container " + other.path("name").asText()
+                .filter(sidecar -> !sidecar.equals(server))
+                .forEach(sidecar ->
+                        remarks.note("the container " + sidecar.path("name").asText()
                                 + " is not taken over: add it to spec.podTemplate if it is still needed"));
         found.podSpec().fieldNames().forEachRemaining(field -> {
-            if (!POD_FIELDS.contains(field) && !WITHOUT_REMARK.contains(field)) {
+            if (!POD_FIELDS.contains(field) && !IGNORED_FIELDS.contains(field)) {
                 remarks.note("the field " + field + " of the pod template is not taken over"
                         + (PodTemplateRule.allowsField(field)
                                 ? ": add it to spec.podTemplate if it is still needed"

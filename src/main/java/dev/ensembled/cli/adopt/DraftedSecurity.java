@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record DraftedSecurity(ServerDescription server, Remarks remarks) {
     void check() {
-        if (Stream.of("sslQuorum", "quorum.auth.enableSasl").anyMatch(this::isOn)) {
+        if (Stream.of("sslQuorum", "quorum.auth.enableSasl").anyMatch(this::isEnabled)) {
             remarks.obstacle("the servers use quorum TLS or quorum authentication, and would reject a restarted server:"
                     + " turn that off first, as before, and set spec.tls.quorum after the adoption");
         }
@@ -27,19 +27,22 @@ record DraftedSecurity(ServerDescription server, Remarks remarks) {
             remarks.obstacle("the access control lists of the znodes have digests by " + digest
                     + ", and servers of ensembled compute them by SHA1: clients would lose their access");
         }
-        String others = server.loginModules().stream()
+        String unsupportedModules = server.loginModules().stream()
                 .filter(module -> !module.endsWith(".DigestLoginModule"))
                 .sorted()
                 .collect(joining(", "));
-        if (!others.isEmpty()) {
-            remarks.obstacle(
-                    "clients log in by " + others + ", as with Kerberos, and servers of ensembled know only names and"
-                            + " passwords: let these clients log in by DigestLoginModule first");
+        if (!unsupportedModules.isEmpty()) {
+            remarks.obstacle("clients log in by " + unsupportedModules
+                    + ", as with Kerberos, and servers of ensembled know only names and"
+                    + " passwords: let these clients log in by DigestLoginModule first");
         }
         noteSkippedAcls();
     }
 
-    /** Only a note, because some operators always turn off ACL checks even if nothing depends on that. */
+    /**
+     * Adds a note rather than an obstacle, because some operators always turn off ACL checks even if nothing depends on
+     * that.
+     */
     private void noteSkippedAcls() {
         if ("yes".equals(server.settings().get("skipACL"))) {
             remarks.note(
@@ -48,7 +51,7 @@ record DraftedSecurity(ServerDescription server, Remarks remarks) {
         }
     }
 
-    private boolean isOn(String key) {
+    private boolean isEnabled(String key) {
         return Boolean.parseBoolean(server.settings().get(key));
     }
 
@@ -60,9 +63,9 @@ record DraftedSecurity(ServerDescription server, Remarks remarks) {
     /** Returns the field {@code credentials} for an ensemble with this name; empty if clients do not authenticate. */
     ObjectNode credentials(String name) {
         ObjectNode credentials = JsonNodeFactory.instance.objectNode();
-        boolean login = server.option(ServerDescription.LOGIN_FILE).isPresent()
+        boolean usesSasl = server.option(ServerDescription.LOGIN_FILE).isPresent()
                 || server.settings().entrySet().stream().anyMatch(entry -> isSasl(entry.getKey(), entry.getValue()));
-        if (login) {
+        if (usesSasl) {
             credentials.put("users", true);
             remarks.note("clients log in by SASL: create the Secret " + name
                     + "-users with their names and passwords (docs/users.md); without it, nothing is restarted");

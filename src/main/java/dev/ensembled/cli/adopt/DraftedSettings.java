@@ -21,18 +21,18 @@ import java.util.regex.Pattern;
  * unless ensembled manages it, and the rest are listed in notes.
  */
 record DraftedSettings(ServerDescription server, Remarks remarks) {
-    /** ZooKeeper's defaults for the keys for which ensembled has a different default. */
+    /** The ZooKeeper defaults that differ from ensembled's defaults. */
     private static final Map<String, String> ZOOKEEPER_DEFAULTS =
             Map.of("tickTime", "3000", "autopurge.purgeInterval", "0", "admin.enableServer", "true");
 
     /** Keys that need no note, because ensembled sets an equivalent value, or another field or note covers them. */
-    private static final Pattern WITHOUT_REMARK = Pattern.compile(
+    private static final Pattern IGNORED_KEYS = Pattern.compile(
             "dataDir|dataLogDir|dynamicConfigFile|clientPort|peerType|electionAlg|leaderServes|standaloneEnabled|reconfigEnabled"
                     + "|electionPortBindRetry|quorumListenOnAllIPs|datadir\\.autocreate|log\\.\\w+|root\\.logger"
                     + "|secureClientPort|sslQuorum|portUnification|skipACL|quorum\\.auth\\..*|ssl\\..*");
 
     /** Options that need no note, because ZooKeeper's start scripts add them, or another field or note covers them. */
-    private static final Pattern OPTION_WITHOUT_REMARK = Pattern.compile(
+    private static final Pattern IGNORED_OPTIONS = Pattern.compile(
             "-cp|-classpath|-Xm[sx].*|-XX:.*OutOfMemoryError.*|-D(zookeeper|com\\.sun\\.management)\\..*|"
                     + ServerDescription.LOGIN_FILE + ".*");
 
@@ -48,8 +48,8 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
 
     /** Returns the settings of zoo.cfg. */
     ObjectNode config() {
-        List<String> allowed = words(server.settings().getOrDefault(WHITELIST, ""));
-        if (!allowed.contains("*") && !allowed.contains(STATE_COMMAND)) {
+        List<String> allowedCommands = splitCommands(server.settings().getOrDefault(WHITELIST, ""));
+        if (!allowedCommands.contains("*") && !allowedCommands.contains(STATE_COMMAND)) {
             remarks.obstacle("the servers do not allow the four-letter word " + STATE_COMMAND
                     + ", which ensembled needs to check whether they serve: add it to " + WHITELIST
                     + " in their zoo.cfg, and restart them once, as before");
@@ -58,7 +58,7 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
         settings.putAll(server.settings());
         ObjectNode config = JsonNodeFactory.instance.objectNode();
         settings.forEach((key, value) -> {
-            if (!WITHOUT_REMARK.matcher(key).matches() && !DraftedSecurity.isSasl(key, value)) {
+            if (!IGNORED_KEYS.matcher(key).matches() && !DraftedSecurity.isSasl(key, value)) {
                 reasonToOmit(key)
                         .ifPresentOrElse(
                                 reason -> remarks.note("the setting " + key + " is not taken over: " + reason),
@@ -80,26 +80,26 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
     }
 
     private String keepReadOnly(String commands) {
-        List<String> allowed = words(commands);
-        List<String> readOnly = READ_ONLY_COMMANDS.stream()
-                .filter(command -> allowed.contains("*") || allowed.contains(command))
+        List<String> allowedCommands = splitCommands(commands);
+        List<String> readOnlyCommands = READ_ONLY_COMMANDS.stream()
+                .filter(command -> allowedCommands.contains("*") || allowedCommands.contains(command))
                 .toList();
-        if (!readOnly.containsAll(allowed)) {
+        if (!readOnlyCommands.containsAll(allowedCommands)) {
             remarks.note("four-letter words that change state are not taken over");
         }
-        return String.join(",", readOnly);
+        return String.join(",", readOnlyCommands);
     }
 
-    private static List<String> words(String commands) {
+    private static List<String> splitCommands(String commands) {
         return List.of(commands.split("[, ]+", -1));
     }
 
     private static Optional<String> reasonToOmit(String key) {
-        boolean read = key.startsWith("authProvider.")
+        boolean isReadByServer = key.startsWith("authProvider.")
                 || ServerKeys.of(key)
-                        .filter(known -> Set.of(Where.FILE, Where.PROPERTY).contains(known.where()))
+                        .filter(serverKey -> Set.of(Where.FILE, Where.PROPERTY).contains(serverKey.where()))
                         .isPresent();
-        return OwnedKeys.whyOwned(key).or(() -> read ? Optional.empty() : Optional.of("no server reads it"));
+        return OwnedKeys.whyOwned(key).or(() -> isReadByServer ? Optional.empty() : Optional.of("no server reads it"));
     }
 
     /** Returns the heap size, and the ZooKeeper-specific JVM options, such as the maximum znode size. */
@@ -107,7 +107,7 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
         ObjectNode jvm = JsonNodeFactory.instance.objectNode();
         server.option("-Xmx")
                 .ifPresentOrElse(
-                        heap -> jvm.put("heap", size(heap)),
+                        heap -> jvm.put("heap", toQuantity(heap)),
                         () -> remarks.obstacle(
                                 "the servers run without the option -Xmx, so the size of their heap depends on"
                                         + " the memory of the machine: set it, and restart them as before"));
@@ -116,7 +116,7 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
             if (isZooKeeperOption(option)) {
                 options.add(option);
             } else if (option.startsWith("-")
-                    && !OPTION_WITHOUT_REMARK.matcher(option).matches()) {
+                    && !IGNORED_OPTIONS.matcher(option).matches()) {
                 // Omit the property's value: it may be a password, and the notes are pushed to Git.
                 remarks.note("the JVM option " + option.replaceFirst("^(-D[^=]*)=.*", "$1")
                         + " is not taken over: add it to spec.jvm.options if it is still needed");
@@ -136,7 +136,7 @@ record DraftedSettings(ServerDescription server, Remarks remarks) {
     }
 
     /** Converts a JVM size to a Kubernetes quantity. Both use powers of 1024. */
-    private static String size(String jvmSize) {
+    private static String toQuantity(String jvmSize) {
         boolean inBytes = Character.isDigit(jvmSize.charAt(jvmSize.length() - 1));
         return inBytes ? jvmSize : jvmSize.toUpperCase(Locale.ROOT) + "i";
     }

@@ -26,7 +26,7 @@ public record FoundEnsemble(
     private static final int CLIENT_PORT = Ports.USUAL.client();
 
     /** Matches the names of plaintext client ports. */
-    private static final Pattern CLIENTS = Pattern.compile("^(?!.*(?:secure|tls|ssl)).*client");
+    private static final Pattern CLIENT_PORT_NAME = Pattern.compile("^(?!.*(?:secure|tls|ssl)).*client");
 
     public FoundEnsemble {
         services = List.copyOf(services);
@@ -52,11 +52,11 @@ public record FoundEnsemble(
 
     /** The ZooKeeper container: the one with the client port, or else the first. */
     public static JsonNode container(JsonNode statefulSet) {
-        int clients = clientPort(statefulSet);
+        int clientPortNumber = clientPort(statefulSet);
         JsonNode containers = statefulSet.at("/spec/template/spec/containers");
         return elements(containers)
                 .filter(container -> elements(container.path("ports"))
-                        .anyMatch(port -> port.path("containerPort").asInt() == clients))
+                        .anyMatch(port -> port.path("containerPort").asInt() == clientPortNumber))
                 .findFirst()
                 .orElse(containers.path(0));
     }
@@ -66,13 +66,14 @@ public record FoundEnsemble(
         List<JsonNode> ports = elements(statefulSet.at("/spec/template/spec/containers"))
                 .flatMap(container -> elements(container.path("ports")))
                 .toList();
-        boolean usual =
+        boolean hasDefaultPort =
                 ports.stream().anyMatch(port -> port.path("containerPort").asInt() == CLIENT_PORT);
-        return usual
+        return hasDefaultPort
                 ? CLIENT_PORT
                 : ports.stream()
-                        .filter(port ->
-                                CLIENTS.matcher(port.path("name").asText()).find())
+                        .filter(port -> CLIENT_PORT_NAME
+                                .matcher(port.path("name").asText())
+                                .find())
                         .map(port -> port.path("containerPort").asInt())
                         .findFirst()
                         .orElse(CLIENT_PORT);

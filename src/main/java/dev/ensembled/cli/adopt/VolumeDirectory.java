@@ -19,7 +19,7 @@ record VolumeDirectory(String volume, String path) {
                 .max(Comparator.comparingInt(mount -> mountPath(mount).length()))
                 .map(mount -> new VolumeDirectory(
                         mount.path("name").asText(),
-                        joined(
+                        joinPaths(
                                 mount.path("subPath").asText(""),
                                 directory.substring(mountPath(mount).length()))));
     }
@@ -32,7 +32,7 @@ record VolumeDirectory(String volume, String path) {
         return directory.equals(parent) || directory.startsWith(parent + "/");
     }
 
-    private static String joined(String first, String second) {
+    private static String joinPaths(String first, String second) {
         return (first + "/" + second).replaceAll("/+", "/").replaceAll("^/|/$", "");
     }
 }

@@ -30,14 +30,14 @@ public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollecto
 
     @Override
     public void addDaemon(Report report) {
-        withholdSecrets(report);
-        report.text("daemon/daemon.log", () -> tail(dir.resolve("daemon.log")));
-        report.text("daemon/events.log", () -> tail(dir.resolve("events.log")));
-        report.text("daemon/endpoints.json", () -> tail(dir.resolve("endpoints.json")));
-        report.text("daemon/ports.json", () -> tail(dir.resolve("ports.json")));
+        registerSecrets(report);
+        report.text("daemon/daemon.log", () -> readTail(dir.resolve("daemon.log")));
+        report.text("daemon/events.log", () -> readTail(dir.resolve("events.log")));
+        report.text("daemon/endpoints.json", () -> readTail(dir.resolve("endpoints.json")));
+        report.text("daemon/ports.json", () -> readTail(dir.resolve("ports.json")));
         report.text(
                 "daemon/health.json",
-                () -> DaemonHealth.at(URI.create(endpoints().web())));
+                () -> DaemonHealth.at(URI.create(readEndpoints().web())));
     }
 
     @Override
@@ -45,15 +45,15 @@ public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollecto
         Path servers = dir.resolve("servers")
                 .resolve(ensemble.id().namespace())
                 .resolve(ensemble.id().name());
-        report.object(directory + "applied.yaml", () -> withoutUsers(tree(servers.resolve("applied.json"))));
-        for (Path server : entries(servers)) {
+        report.object(directory + "applied.yaml", () -> withoutUsers(readJson(servers.resolve("applied.json"))));
+        for (Path server : listEntries(servers)) {
             String name = directory + "server-" + server.getFileName() + "/";
-            for (Path file : entries(server.resolve("log"))) {
-                report.text(name + file.getFileName(), () -> tail(file));
+            for (Path file : listEntries(server.resolve("log"))) {
+                report.text(name + file.getFileName(), () -> readTail(file));
             }
-            report.text(name + "zoo.cfg", () -> tail(server.resolve("conf").resolve("zoo.cfg")));
+            report.text(name + "zoo.cfg", () -> readTail(server.resolve("conf").resolve("zoo.cfg")));
         }
-        for (Endpoints.Endpoint member : members(ensemble)) {
+        for (Endpoints.Endpoint member : findMembers(ensemble)) {
             if (member.clientAddress() != null) {
                 URI address = URI.create("zk://" + member.clientAddress());
                 HostPort server = new HostPort(address.getHost(), address.getPort());
@@ -65,40 +65,40 @@ public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollecto
     }
 
     /** Removes the client users, because that field includes their passwords. */
-    private static JsonNode withoutUsers(JsonNode applied) {
-        if (applied.at("/target/security") instanceof ObjectNode security) {
+    private static JsonNode withoutUsers(JsonNode appliedState) {
+        if (appliedState.at("/target/security") instanceof ObjectNode security) {
             security.remove("users");
         }
-        return applied;
+        return appliedState;
     }
 
-    private List<Endpoints.Endpoint> members(EnsembleResource ensemble) {
+    private List<Endpoints.Endpoint> findMembers(EnsembleResource ensemble) {
         try {
-            return endpoints().ensembles().stream()
-                    .filter(each -> each.namespace().equals(ensemble.id().namespace())
-                            && each.name().equals(ensemble.id().name()))
-                    .flatMap(each -> each.members().stream())
+            return readEndpoints().ensembles().stream()
+                    .filter(entry -> entry.namespace().equals(ensemble.id().namespace())
+                            && entry.name().equals(ensemble.id().name()))
+                    .flatMap(entry -> entry.members().stream())
                     .toList();
         } catch (IOException e) {
             return List.of(); // the report already lists daemon/endpoints.json as unread, with the reason
         }
     }
 
-    private Endpoints.Content endpoints() throws IOException {
+    private Endpoints.Content readEndpoints() throws IOException {
         Path file = dir.resolve("endpoints.json");
         return new JsonFile(file, "It is written by the daemon")
                 .read(Endpoints.Content.class)
                 .orElseThrow(() -> new NoSuchFileException(file.toString()));
     }
 
-    private void withholdSecrets(Report report) {
+    private void registerSecrets(Report report) {
         try (Stream<Path> files = Files.walk(dir, 4)) {
             for (Path file :
                     files.filter(Files::isRegularFile).filter(this::hasSecrets).toList()) {
                 String text = Files.readString(file, java.nio.charset.StandardCharsets.ISO_8859_1)
                         .strip();
                 if (file.toString().endsWith(".json")) {
-                    tree(file).forEach(value -> report.withhold(value.asText()));
+                    readJson(file).forEach(value -> report.withhold(value.asText()));
                 } else {
                     report.withhold(text);
                 }
@@ -115,11 +115,11 @@ public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollecto
                 || SECRET_FILES.contains(file.getFileName().toString());
     }
 
-    private static JsonNode tree(Path file) throws IOException {
+    private static JsonNode readJson(Path file) throws IOException {
         return new ObjectMapper().readTree(file.toFile());
     }
 
-    private static List<Path> entries(Path directory) {
+    private static List<Path> listEntries(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> !entry.toString().endsWith(".json"))
                     .sorted()
@@ -129,14 +129,14 @@ public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollecto
         }
     }
 
-    private static String tail(Path file) throws IOException {
+    private static String readTail(Path file) throws IOException {
         try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "r")) {
-            long from = Math.max(0, content.length() - MAX_TAIL_BYTES);
-            byte[] bytes = new byte[(int) (content.length() - from)];
-            content.seek(from);
+            long offset = Math.max(0, content.length() - MAX_TAIL_BYTES);
+            byte[] bytes = new byte[(int) (content.length() - offset)];
+            content.seek(offset);
             content.readFully(bytes);
             String text = new String(bytes, UTF_8);
-            return from == 0 ? text : "[...]\n" + text.substring(text.indexOf('\n') + 1);
+            return offset == 0 ? text : "[...]\n" + text.substring(text.indexOf('\n') + 1);
         }
     }
 

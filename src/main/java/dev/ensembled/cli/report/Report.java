@@ -22,10 +22,10 @@ import java.util.zip.ZipOutputStream;
 /**
  * An archive to attach to a bug report. Anything that cannot be read is listed with the reason, and does not prevent
  * the rest from being written. The content stays in memory until the end, because a secret may be recognized only after
- * a text that contains it was added.
+ * a file that contains it was added.
  */
 public final class Report {
-    /** The limit of the total size, before compression. */
+    /** The maximum total size, before compression. */
     private static final int MAX_BYTES = 32 * 1024 * 1024;
 
     private static final int MAX_FILE_BYTES = 1024 * 1024;
@@ -33,58 +33,59 @@ public final class Report {
 
     private final Secrets secrets = new Secrets();
     private final SortedMap<String, String> files = new TreeMap<>();
-    private final SortedMap<String, String> unread = new TreeMap<>();
+    private final SortedMap<String, String> failures = new TreeMap<>();
     private final long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
-    private long bytes;
+    private long totalBytes;
 
-    /** Adds a text, such as a log. Only the tail of a long text is kept. */
+    /** Adds a text file, such as a log. A long file is truncated to its tail. */
     public void text(String name, Callable<String> content) {
-        add(name, () -> secrets.text(content.call()));
+        add(name, () -> secrets.redactText(content.call()));
     }
 
     /** Adds a Kubernetes object, or a list of objects. */
     public void object(String name, Callable<JsonNode> content) {
-        add(name, () -> Documents.yaml(secrets.object(content.call())) + "\n");
+        add(name, () -> Documents.yaml(secrets.redactObject(content.call())) + "\n");
     }
 
     /** Redacts this value from the whole report. */
     public void withhold(String secret) {
-        secrets.learn(secret);
+        secrets.register(secret);
     }
 
     private void add(String name, Callable<String> content) {
         if (System.nanoTime() > deadline) {
-            unread.put(name, "skipped: the report's time limit was reached");
+            failures.put(name, "skipped: the report's time limit was reached");
             return;
         }
         try {
             String text = tail(content.call());
-            bytes += text.length();
-            if (bytes > MAX_BYTES) {
-                unread.put(name, "skipped: the report's size limit was reached; choose fewer ensembles");
+            totalBytes += text.length();
+            if (totalBytes > MAX_BYTES) {
+                failures.put(name, "skipped: the report's size limit was reached; choose fewer ensembles");
             } else {
                 files.put(name, text);
             }
         } catch (TargetException e) {
-            unread.put(name, e.getMessage());
+            failures.put(name, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            unread.put(name, "interrupted");
+            failures.put(name, "interrupted");
         } catch (Exception e) {
-            unread.put(name, e.toString());
+            failures.put(name, e.toString());
         }
     }
 
     private static String tail(String text) {
-        int from = text.length() - MAX_FILE_BYTES;
-        return from <= 0 ? text : "[...]\n" + text.substring(text.indexOf('\n', from) + 1);
+        int offset = text.length() - MAX_FILE_BYTES;
+        return offset <= 0 ? text : "[...]\n" + text.substring(text.indexOf('\n', offset) + 1);
     }
 
     /** Returns the entries that could not be read, with the reasons. */
     public Map<String, String> unread() {
-        SortedMap<String, String> redacted = new TreeMap<>();
-        unread.forEach((name, reason) -> redacted.put(name, SafeText.of(secrets.redactLearned(secrets.text(reason)))));
-        return redacted;
+        SortedMap<String, String> redactedFailures = new TreeMap<>();
+        failures.forEach((name, reason) ->
+                redactedFailures.put(name, SafeText.of(secrets.redactRegistered(secrets.redactText(reason)))));
+        return redactedFailures;
     }
 
     /** Returns the size in bytes of each file in the archive. */
@@ -100,11 +101,11 @@ public final class Report {
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     public void write(Path archive) throws IOException {
-        StringBuilder missing = new StringBuilder();
+        StringBuilder failureList = new StringBuilder();
         unread().forEach((name, reason) ->
-                missing.append(name).append(": ").append(reason).append('\n'));
-        if (!missing.isEmpty()) {
-            files.put("not-read.txt", missing.toString());
+                failureList.append(name).append(": ").append(reason).append('\n'));
+        if (!failureList.isEmpty()) {
+            files.put("not-read.txt", failureList.toString());
         }
         String root = archive.getFileName().toString().replaceFirst("\\.zip$", "") + "/";
         Files.createFile(archive, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -112,7 +113,7 @@ public final class Report {
                 ZipOutputStream zip = new ZipOutputStream(out, UTF_8)) {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(root + file.getKey()));
-                zip.write(secrets.redactLearned(file.getValue()).getBytes(UTF_8));
+                zip.write(secrets.redactRegistered(file.getValue()).getBytes(UTF_8));
                 zip.closeEntry();
             }
         }

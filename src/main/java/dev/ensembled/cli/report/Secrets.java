@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Redacts possible secrets from the texts and objects of a report. In places where users tend to put secrets
- * (annotations, environment variables, arguments and system properties), only values that are known to be harmless are
- * kept. A value that is redacted there is also redacted from all other texts, since servers log how they were started.
+ * Redacts possible secrets from the text files and Kubernetes objects in a report. In places where users tend to put
+ * secrets (annotations, environment variables, arguments and system properties), only values that are known to be
+ * harmless are kept. A value that is redacted there is also redacted from all other files, since servers log their
+ * startup arguments.
  */
 final class Secrets {
     static final String MASK = "***";
@@ -30,7 +31,7 @@ final class Secrets {
 
     private static final Set<String> SECRET_DATA_FIELDS = Set.of("data", "stringData");
 
-    private static final List<String> PLAIN_ANNOTATIONS = List.of(
+    private static final List<String> HARMLESS_ANNOTATIONS = List.of(
             "ensembled.dev/",
             "deployment.kubernetes.io/revision",
             "pv.kubernetes.io/",
@@ -40,14 +41,14 @@ final class Secrets {
 
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\\z)", Pattern.DOTALL);
-    private static final Pattern ASSIGNED = Pattern.compile("(?i)([\\w.-]*" + SENSITIVE_WORD
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?i)([\\w.-]*" + SENSITIVE_WORD
             + "[\\w.-]*[\"']?\\s*(?:=|:(?!/))\\s*)(?:(?:bearer|basic|digest)\\s+)?" + VALUE);
     private static final Pattern SCHEME = Pattern.compile("(?i)\\b(bearer|basic)\\s+[\\w+/.=~-]{8,}");
     private static final Pattern SUPER_USER = Pattern.compile("\\bsuper:[\\w+/=]{8,}");
-    private static final Pattern KNOWN_FORM = Pattern.compile("\\beyJ[\\w-]+\\.[\\w-]+(?:\\.[\\w-]*)?"
+    private static final Pattern KNOWN_TOKEN_FORMAT = Pattern.compile("\\beyJ[\\w-]+\\.[\\w-]+(?:\\.[\\w-]*)?"
             + "|\\b(?:gh[oprsu]_|github_pat_|glpat-|xox[a-z]-|AKIA)[\\w-]{8,}");
-    /** Matches tokens in URL paths, as notification receivers use them, but not commit ids. */
-    private static final Pattern IN_PATH = Pattern.compile(
+    /** Matches tokens in URL paths, such as those in webhook URLs, but not commit ids. */
+    private static final Pattern TOKEN_IN_PATH = Pattern.compile(
             "(?<=/)(?![0-9a-f]{40}\\b)(?=[\\w~-]*[0-9])(?=[\\w~-]*[A-Za-z])[\\w~-]{20,}(?![\\w~-]|\\.\\w)");
 
     private static final Pattern URL = Pattern.compile("\\bhttps?://[^\\s\"'<>`]+");
@@ -56,37 +57,37 @@ final class Secrets {
     private static final Pattern AGENT = Pattern.compile("(-(?:javaagent|agentlib|agentpath):[^\\s=]+)=\\S+");
 
     /**
-     * Limits which values are redacted everywhere. Redacting plain numbers or paths would make other texts unreadable.
+     * Limits which values are redacted everywhere. Redacting plain numbers or paths would make other files unreadable.
      */
-    private static final Pattern LIKE_A_SECRET = Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[^\\s/]{8,}");
+    private static final Pattern LIKELY_SECRET = Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[^\\s/]{8,}");
 
-    private final Set<String> removed = new HashSet<>();
+    private final Set<String> knownSecrets = new HashSet<>();
 
-    /** Marks a value for redaction from every text. */
-    void learn(String value) {
+    /** Marks a value for redaction from every file. */
+    void register(String value) {
         if (value.length() >= 6) {
-            removed.add(value);
+            knownSecrets.add(value);
         }
     }
 
-    /** Redacts everything in a text that looks like a secret. */
-    String text(String text) {
+    /** Redacts everything in the text that looks like a secret. */
+    String redactText(String text) {
         String result = PEM.matcher(text).replaceAll(MASK);
         result = URL.matcher(Redaction.text(result))
                 .replaceAll(url -> java.util.regex.Matcher.quoteReplacement(
-                        IN_PATH.matcher(url.group()).replaceAll(MASK)));
+                        TOKEN_IN_PATH.matcher(url.group()).replaceAll(MASK)));
         result = PROPERTY.matcher(result).replaceAll("-D$1=" + MASK);
         result = AGENT.matcher(result).replaceAll("$1=" + MASK);
-        result = ASSIGNED.matcher(result).replaceAll("$1" + MASK);
+        result = ASSIGNMENT.matcher(result).replaceAll("$1" + MASK);
         result = SCHEME.matcher(result).replaceAll("$1 " + MASK);
         result = SUPER_USER.matcher(result).replaceAll("super:" + MASK);
-        return KNOWN_FORM.matcher(result).replaceAll(MASK);
+        return KNOWN_TOKEN_FORMAT.matcher(result).replaceAll(MASK);
     }
 
     /** Redacts the values that were found elsewhere. Call this after everything has been read. */
-    String redactLearned(String text) {
+    String redactRegistered(String text) {
         String result = text;
-        for (String value : removed.stream()
+        for (String value : knownSecrets.stream()
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList()) {
             result = result.replace(value, MASK);
@@ -95,72 +96,73 @@ final class Secrets {
     }
 
     /** Redacts possible secrets from a Kubernetes object, or from a part of one. */
-    JsonNode object(JsonNode tree) {
+    JsonNode redactObject(JsonNode tree) {
         if (tree.isTextual()) {
-            return TextNode.valueOf(text(tree.asText()));
+            return TextNode.valueOf(redactText(tree.asText()));
         }
         if (tree instanceof ArrayNode items) {
-            ArrayNode kept = JsonNodeFactory.instance.arrayNode();
-            items.forEach(item -> kept.add(object(item)));
-            return kept;
+            ArrayNode redactedNode = JsonNodeFactory.instance.arrayNode();
+            items.forEach(item -> redactedNode.add(redactObject(item)));
+            return redactedNode;
         }
         if (!(tree instanceof ObjectNode fields)) {
             return tree;
         }
-        ObjectNode kept = JsonNodeFactory.instance.objectNode();
-        boolean secret = fields.path("kind").asText().equals("Secret");
+        ObjectNode redactedNode = JsonNodeFactory.instance.objectNode();
+        boolean isSecret = fields.path("kind").asText().equals("Secret");
         fields.properties().forEach(field -> {
             String name = field.getKey();
-            if (!name.equals("managedFields") && !(secret && SECRET_DATA_FIELDS.contains(name))) {
-                kept.set(name, field(name, field.getValue()));
+            if (!name.equals("managedFields") && !(isSecret && SECRET_DATA_FIELDS.contains(name))) {
+                redactedNode.set(name, redactField(name, field.getValue()));
             }
         });
-        return kept;
+        return redactedNode;
     }
 
-    private JsonNode field(String name, JsonNode value) {
+    private JsonNode redactField(String name, JsonNode value) {
         return switch (name) {
-            case "annotations" -> annotations(value);
-            case "env", "httpHeaders" -> variables(value);
+            case "annotations" -> redactAnnotations(value);
+            case "env", "httpHeaders" -> redactVariables(value);
             // Masked entirely, because a password may be a separate argument after its option
-            case "command", "args" -> masked(value);
+            case "command", "args" -> mask(value);
             default ->
                 value.isTextual() && SENSITIVE_NAME.matcher(name).matches() && !HARMLESS_FIELDS.contains(name)
-                        ? masked(value)
-                        : object(value);
+                        ? mask(value)
+                        : redactObject(value);
         };
     }
 
-    private JsonNode annotations(JsonNode all) {
-        ObjectNode kept = JsonNodeFactory.instance.objectNode();
-        all.properties().forEach(annotation -> {
-            boolean plain = PLAIN_ANNOTATIONS.stream().anyMatch(annotation.getKey()::startsWith);
-            kept.set(annotation.getKey(), plain ? object(annotation.getValue()) : TextNode.valueOf(MASK));
+    private JsonNode redactAnnotations(JsonNode annotations) {
+        ObjectNode redactedNode = JsonNodeFactory.instance.objectNode();
+        annotations.properties().forEach(annotation -> {
+            boolean isHarmless = HARMLESS_ANNOTATIONS.stream().anyMatch(annotation.getKey()::startsWith);
+            redactedNode.set(
+                    annotation.getKey(), isHarmless ? redactObject(annotation.getValue()) : TextNode.valueOf(MASK));
         });
-        return kept;
+        return redactedNode;
     }
 
     /** Keeps the daemon's own settings, and references to Secrets, which contain no values. */
-    private JsonNode variables(JsonNode all) {
-        ArrayNode kept = JsonNodeFactory.instance.arrayNode();
-        all.forEach(variable -> {
+    private JsonNode redactVariables(JsonNode variables) {
+        ArrayNode redactedNode = JsonNodeFactory.instance.arrayNode();
+        variables.forEach(variable -> {
             String name = variable.path("name").asText();
-            boolean setting = name.startsWith("ENSEMBLED_")
+            boolean isDaemonSetting = name.startsWith("ENSEMBLED_")
                     && !SENSITIVE_NAME.matcher(name).matches();
             ObjectNode copy = variable.deepCopy();
             if (copy.has("value")) {
-                copy.set("value", setting ? object(copy.get("value")) : masked(copy.get("value")));
+                copy.set("value", isDaemonSetting ? redactObject(copy.get("value")) : mask(copy.get("value")));
             }
-            kept.add(copy);
+            redactedNode.add(copy);
         });
-        return kept;
+        return redactedNode;
     }
 
-    private JsonNode masked(JsonNode value) {
-        if (value.isTextual() && LIKE_A_SECRET.matcher(value.asText()).matches()) {
-            learn(value.asText());
+    private JsonNode mask(JsonNode value) {
+        if (value.isTextual() && LIKELY_SECRET.matcher(value.asText()).matches()) {
+            register(value.asText());
         }
-        value.forEach(this::masked);
+        value.forEach(this::mask);
         return TextNode.valueOf(MASK);
     }
 }

@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Collects objects and logs from a cluster with the user's own permissions. Reads no Secrets, and changes nothing. */
+/**
+ * Collects objects and logs from a cluster with the user's own permissions. Access is read-only, and Secrets are never
+ * read.
+ */
 final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LOG_LIMITS = "&tailLines=3000&limitBytes=524288";
@@ -60,7 +63,7 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
                 "daemon/deployments.yaml",
                 () -> list("/apis/apps/v1", daemonNamespace, "deployments", "app.kubernetes.io/name=ensembled"));
         List<String> pods = addPods(report, daemonNamespace, labels, "", "daemon/");
-        pods.forEach(pod -> report.text("daemon/" + pod + "-health.json", () -> health(pod)));
+        pods.forEach(pod -> report.text("daemon/" + pod + "-health.json", () -> fetchHealth(pod)));
         if (pods.isEmpty()) {
             report.text("daemon/log", () -> {
                 throw new TargetException(
@@ -69,7 +72,7 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
                         null);
             });
         }
-        report.text("daemon/events.txt", () -> events(daemonNamespace, ""));
+        report.text("daemon/events.txt", () -> fetchEvents(daemonNamespace, ""));
     }
 
     @Override
@@ -80,17 +83,17 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
         String labels = (adopted ? ObjectNames.ADOPTED_LABEL : ObjectNames.INSTANCE_LABEL) + "=" + name;
         KINDS.forEach((group, kinds) -> kinds.forEach(kind ->
                 report.object(directory + kind + ".yaml", () -> withoutHistory(list(group, namespace, kind, labels)))));
-        report.text(directory + "events.txt", () -> events(namespace, name));
-        JsonNode set;
+        report.text(directory + "events.txt", () -> fetchEvents(namespace, name));
+        JsonNode statefulSet;
         try {
-            set = get("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name);
+            statefulSet = get("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name);
         } catch (TargetException e) {
             report.text(directory + "pods.yaml", () -> {
                 throw e;
             });
             return;
         }
-        String selector = labels(set.at("/spec/selector/matchLabels"));
+        String selector = formatSelector(statefulSet.at("/spec/selector/matchLabels"));
         report.object(
                 directory + "persistentvolumeclaims.yaml",
                 () -> list("/api/v1", namespace, "persistentvolumeclaims", selector));
@@ -98,9 +101,10 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
                 report,
                 namespace,
                 selector,
-                FoundEnsemble.container(set).path("name").asText(),
+                FoundEnsemble.container(statefulSet).path("name").asText(),
                 directory);
-        pods.forEach(pod -> addAnswers(report, namespace, pod, FoundEnsemble.clientPort(set), directory));
+        pods.forEach(
+                pod -> addServerResponses(report, namespace, pod, FoundEnsemble.clientPort(statefulSet), directory));
     }
 
     /** Adds pods with their logs, and returns their names. */
@@ -120,26 +124,26 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
             boolean previous = name.endsWith(PREVIOUS);
             String path = "/api/v1/namespaces/" + namespace + "/pods/" + name.replace(PREVIOUS, "") + "/log?previous="
                     + previous + LOG_LIMITS + containerParameter;
-            report.text(directory + name + ".log", () -> raw(path));
+            report.text(directory + name + ".log", () -> getRaw(path));
         }
         return names.stream().filter(name -> !name.endsWith(PREVIOUS)).toList();
     }
 
     private static final String PREVIOUS = ".previous";
 
-    private String health(String pod) throws IOException, InterruptedException {
+    private String fetchHealth(String pod) throws IOException, InterruptedException {
         try (LocalPortForward tunnel =
                 client.pods().inNamespace(daemonNamespace).withName(pod).portForward(Kubeconfig.DAEMON_PORT)) {
             return DaemonHealth.at(URI.create("http://127.0.0.1:" + tunnel.getLocalPort()));
         }
     }
 
-    private void addAnswers(Report report, String namespace, String pod, int port, String directory) {
+    private void addServerResponses(Report report, String namespace, String pod, int port, String directory) {
         try (LocalPortForward tunnel =
                 client.pods().inNamespace(namespace).withName(pod).portForward(port)) {
             HostPort server = new HostPort("127.0.0.1", tunnel.getLocalPort());
-            FourLetterWordResponses.WORDS.forEach(
-                    word -> report.text(directory + pod + "-" + word + ".txt", () -> answer(word, server, tunnel)));
+            FourLetterWordResponses.WORDS.forEach(word ->
+                    report.text(directory + pod + "-" + word + ".txt", () -> sendFourLetterWord(word, server, tunnel)));
         } catch (IOException | KubernetesClientException e) {
             report.text(directory + pod + "-srvr.txt", () -> {
                 throw e;
@@ -148,17 +152,17 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
     }
 
     /** If the API server rejects a port-forward, its connections just close without a response. */
-    private static String answer(String word, HostPort server, LocalPortForward tunnel) throws IOException {
-        String answer = FourLetterWordResponses.to(word, server);
-        if (answer.isEmpty()) {
+    private static String sendFourLetterWord(String word, HostPort server, LocalPortForward tunnel) throws IOException {
+        String response = FourLetterWordResponses.to(word, server);
+        if (response.isEmpty()) {
             throw new IOException("no answer through a forwarded port"
                     + (tunnel.errorOccurred() ? ": " + tunnel.getServerThrowables() + tunnel.getClientThrowables() : "")
                     + ". It needs RBAC permission to create pods/portforward");
         }
-        return answer;
+        return response;
     }
 
-    /** Removes the history, which the report has as a separate file. */
+    /** Removes the history, which the report includes as a separate file. */
     private static JsonNode withoutHistory(JsonNode list) {
         list.path("items").forEach(item -> {
             if (item.path("data") instanceof com.fasterxml.jackson.databind.node.ObjectNode data) {
@@ -168,13 +172,13 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
         return list;
     }
 
-    private String events(String namespace, String name) {
+    private String fetchEvents(String namespace, String name) {
         return items(get("/api/v1/namespaces/" + namespace + "/events?limit=" + LIST_LIMIT))
                 .filter(event -> {
                     String object = event.at("/involvedObject/name").asText();
                     return name.isEmpty() || object.equals(name) || object.contains(name + "-");
                 })
-                .map(event -> time(event) + " " + event.path("type").asText() + " "
+                .map(event -> eventTime(event) + " " + event.path("type").asText() + " "
                         + event.at("/involvedObject/kind").asText() + "/"
                         + event.at("/involvedObject/name").asText() + " "
                         + event.path("reason").asText() + ": "
@@ -183,7 +187,7 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
                 .collect(Collectors.joining());
     }
 
-    private static String time(JsonNode event) {
+    private static String eventTime(JsonNode event) {
         return Stream.of("/series/lastObservedTime", "/lastTimestamp", "/eventTime", "/metadata/creationTimestamp")
                 .map(path -> event.at(path).asText(""))
                 .filter(text -> !text.isEmpty() && !text.equals("null"))
@@ -192,12 +196,12 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
     }
 
     private JsonNode list(String group, String namespace, String kind, String labels) {
-        JsonNode found = get(group + "/namespaces/" + namespace + "/" + kind + "?limit=" + LIST_LIMIT
+        JsonNode response = get(group + "/namespaces/" + namespace + "/" + kind + "?limit=" + LIST_LIMIT
                 + "&labelSelector=" + URLEncoder.encode(labels, StandardCharsets.UTF_8));
-        return Documents.list(items(found).toList());
+        return Documents.list(items(response).toList());
     }
 
-    private static String labels(JsonNode selector) {
+    private static String formatSelector(JsonNode selector) {
         return selector.properties().stream()
                 .map(label -> label.getKey() + "=" + label.getValue().asText())
                 .collect(Collectors.joining(","));
@@ -213,19 +217,19 @@ final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
 
     private JsonNode get(String path) {
         try {
-            return JSON.readTree(raw(path));
+            return JSON.readTree(getRaw(path));
         } catch (IOException e) {
             throw new TargetException("the answer is not JSON", e);
         }
     }
 
-    private String raw(String path) {
+    private String getRaw(String path) {
         try {
-            String answer = client.raw(path);
-            if (answer == null) {
+            String response = client.raw(path);
+            if (response == null) {
                 throw new TargetException("there is no " + path.replaceFirst("\\?.*", ""), null);
             }
-            return answer;
+            return response;
         } catch (KubernetesClientException e) {
             throw new TargetException(new ApiFailure(e).message(), e);
         }

@@ -42,7 +42,10 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /** How long to wait for a response to begin. */
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
-    /** Plans get longer, because the daemon queries the servers of up to 100 ensembles, which may all be slow. */
+    /**
+     * Plans have a longer timeout, because the daemon queries the servers of up to 100 ensembles, which may all be
+     * slow.
+     */
     private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(5);
 
     /** How long the daemon may take to notice an annotation. */
@@ -64,7 +67,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
      * @throws TargetException if the daemon is unreachable, or responds with an error
      */
     public CommitPlan plan(PlanRequest request) {
-        return translatingErrors(() -> {
+        return callDaemon(() -> {
             byte[] body = JSON.writeValueAsBytes(request);
             if (body.length > PlanRequest.MAX_BYTES) {
                 throw new TargetException(
@@ -72,7 +75,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
                                 + " MiB that a plan supports: name the files to plan for",
                         null);
             }
-            return plan(send(post("/api/v1/plan", body, PLAN_TIMEOUT)));
+            return parsePlan(send(post("/api/v1/plan", body, PLAN_TIMEOUT)));
         });
     }
 
@@ -83,30 +86,30 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
      * @throws TargetException if the daemon is unreachable, rejects the request, or does not finish
      */
     public SubtreeReport restore(SubtreeRequest request, Consumer<SubtreeReport> progress) {
-        return translatingErrors(() -> {
+        return callDaemon(() -> {
             HttpResponse<Stream<String>> response =
                     sendUntilPermitted(post("/api/v1/restore", JSON.writeValueAsBytes(request), RESPONSE_TIMEOUT));
             try (Stream<String> lines = response.body()) {
                 if (response.statusCode() != OK) {
-                    throw rejected(
+                    throw rejectionError(
                             response.statusCode(), lines.collect(joining("\n")).getBytes(StandardCharsets.UTF_8));
                 }
-                SubtreeReport last = SubtreeReport.NONE;
-                for (Iterator<String> each = lines.iterator(); each.hasNext() && !last.done(); ) {
-                    last = JSON.readValue(each.next(), SubtreeReport.class);
-                    progress.accept(last);
+                SubtreeReport lastReport = SubtreeReport.NONE;
+                for (Iterator<String> iterator = lines.iterator(); iterator.hasNext() && !lastReport.done(); ) {
+                    lastReport = JSON.readValue(iterator.next(), SubtreeReport.class);
+                    progress.accept(lastReport);
                 }
-                if (last.done()) {
-                    return last;
+                if (lastReport.done()) {
+                    return lastReport;
                 }
             } catch (UncheckedIOException e) {
-                throw unfinished(e);
+                throw connectionLostError(e);
             }
-            throw unfinished(null);
+            throw connectionLostError(null);
         });
     }
 
-    private static TargetException unfinished(Exception cause) {
+    private static TargetException connectionLostError(Exception cause) {
         return new TargetException(
                 "the connection to the daemon ended before the restore did. What was written stays: repeat the command to continue",
                 cause);
@@ -115,7 +118,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
     /** Retries after a 403, because the daemon may not have seen the annotation that permits the request yet. */
     private static HttpResponse<Stream<String>> sendUntilPermitted(HttpRequest request)
             throws IOException, InterruptedException {
-        HttpClient client = client();
+        HttpClient client = newClient();
         long deadline = System.nanoTime() + PERMISSION_TIMEOUT.toNanos();
         HttpResponse<Stream<String>> response = client.send(request, BodyHandlers.ofLines());
         while (response.statusCode() == FORBIDDEN && System.nanoTime() - deadline < 0) {
@@ -130,7 +133,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         T run() throws IOException, InterruptedException;
     }
 
-    private <T> T translatingErrors(Call<T> call) {
+    private <T> T callDaemon(Call<T> call) {
         try {
             return call.run();
         } catch (IOException e) {
@@ -153,7 +156,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         return builder.build();
     }
 
-    private static HttpClient client() {
+    private static HttpClient newClient() {
         return HttpClient.newBuilder()
                 .connectTimeout(CONNECT_TIMEOUT)
                 .followRedirects(HttpClient.Redirect.NEVER)
@@ -162,7 +165,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
 
     /** Retries once, because a port-forward can break before the response arrives. A plan has no side effects. */
     private static HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
-        HttpClient client = client();
+        HttpClient client = newClient();
         try {
             return client.send(request, BodyHandlers.ofByteArray());
         } catch (ConnectException | HttpTimeoutException e) {
@@ -181,9 +184,9 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         }
     }
 
-    private CommitPlan plan(HttpResponse<byte[]> response) throws IOException {
+    private CommitPlan parsePlan(HttpResponse<byte[]> response) throws IOException {
         if (response.statusCode() != OK) {
-            throw rejected(response.statusCode(), response.body());
+            throw rejectionError(response.statusCode(), response.body());
         }
         CommitPlan plan = JSON.readValue(response.body(), CommitPlan.class);
         if (plan == null || !plan.isKnown()) {
@@ -195,11 +198,12 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         return plan;
     }
 
-    private TargetException rejected(int status, byte[] body) {
-        return new TargetException("the daemon at " + address + " refused the request: " + error(status, body), null);
+    private TargetException rejectionError(int status, byte[] body) {
+        return new TargetException(
+                "the daemon at " + address + " refused the request: " + describeError(status, body), null);
     }
 
-    private static String error(int status, byte[] body) {
+    private static String describeError(int status, byte[] body) {
         if (status == NOT_FOUND) {
             return "it does not know this request (status 404): use the same version of ensembled as the daemon";
         }

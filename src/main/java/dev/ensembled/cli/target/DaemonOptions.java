@@ -53,14 +53,14 @@ public final class DaemonOptions {
      */
     public DaemonApi open(TargetOptions target) {
         if (options.server != null) {
-            return at(options.server, Optional.ofNullable(options.tokenFile));
+            return connectToServer(options.server, Optional.ofNullable(options.tokenFile));
         }
         if (options.tokenFile != null) {
             throw TargetException.invalidArguments("--token-file needs --server: add the address of the daemon");
         }
         return target.localDirectory()
-                .map(DaemonOptions::local)
-                .orElseGet(() -> target.forwardedPort(options.namespace));
+                .map(DaemonOptions::connectToLocalDaemon)
+                .orElseGet(() -> target.connectByPortForward(options.namespace));
     }
 
     /** Returns a note that says which daemon is used, if the user may expect a different one. */
@@ -68,7 +68,7 @@ public final class DaemonOptions {
         return options.server == null ? target.note() : Optional.empty();
     }
 
-    private static DaemonApi at(URI server, Optional<Path> tokenFile) {
+    private static DaemonApi connectToServer(URI server, Optional<Path> tokenFile) {
         String scheme = String.valueOf(server.getScheme()).toLowerCase(Locale.ROOT);
         if (server.getHost() == null || !Set.of("http", "https").contains(scheme)) {
             throw TargetException.invalidArguments(
@@ -79,10 +79,10 @@ public final class DaemonOptions {
                     "the token would be sent to " + server + " without encryption: use https, or forward the port",
                     null);
         }
-        return new DaemonApi(server, tokenFile.map(DaemonOptions::token), () -> {});
+        return new DaemonApi(server, tokenFile.map(DaemonOptions::readToken), () -> {});
     }
 
-    private static DaemonApi local(Path dir) {
+    private static DaemonApi connectToLocalDaemon(Path dir) {
         try {
             Path file = dir.resolve("endpoints.json");
             URI address = new JsonFile(file, "It is written by the daemon")
@@ -96,7 +96,7 @@ public final class DaemonOptions {
         }
     }
 
-    private static String token(Path file) {
+    private static String readToken(Path file) {
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {

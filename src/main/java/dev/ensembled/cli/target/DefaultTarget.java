@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * takes precedence, so that a command meant for the cluster does not change local ensembles.
  *
  * @param dir the state directory of a local daemon; empty for the kubeconfig's cluster
- * @param note says which target was chosen, if the user may expect the other
+ * @param note says which target was chosen, if the user may expect a different one
  */
 record DefaultTarget(Optional<Path> dir, Optional<String> note) {
     static final DefaultTarget CLUSTER = new DefaultTarget(Optional.empty(), Optional.empty());
@@ -31,44 +31,45 @@ record DefaultTarget(Optional<Path> dir, Optional<String> note) {
      * @param hasCluster whether a cluster is configured
      * @throws TargetException if the choice between several daemons is ambiguous
      */
-    static DefaultTarget of(List<UserDaemons.Entry> running, Path workingDirectory, BooleanSupplier hasCluster) {
-        if (running.isEmpty()) {
+    static DefaultTarget of(List<UserDaemons.Entry> runningDaemons, Path workingDirectory, BooleanSupplier hasCluster) {
+        if (runningDaemons.isEmpty()) {
             return CLUSTER;
         }
         List<Path> origins = ClonedDirectories.of(workingDirectory);
-        List<UserDaemons.Entry> followers = running.stream()
+        List<UserDaemons.Entry> matchingDaemons = runningDaemons.stream()
                 .filter(daemon -> ClonedDirectories.directory(daemon.repository())
                         .filter(origins::contains)
                         .isPresent())
                 .toList();
-        boolean cluster = hasCluster.getAsBoolean();
-        if (!followers.isEmpty()) {
-            Path dir = only(followers);
+        boolean clusterConfigured = hasCluster.getAsBoolean();
+        if (!matchingDaemons.isEmpty()) {
+            Path dir = requireSingleDaemon(matchingDaemons);
             return new DefaultTarget(
                     Optional.of(dir),
                     Optional.of("the local daemon of " + dir + " answers, because it follows the repository of this"
                                     + " clone; choose a cluster with --context")
-                            .filter(note -> cluster));
+                            .filter(note -> clusterConfigured));
         }
-        if (cluster) {
+        if (clusterConfigured) {
             return new DefaultTarget(
                     Optional.empty(),
                     Optional.of("the cluster of the kubeconfig answers; to choose a local daemon, add "
-                            + (running.size() == 1 ? "--local" : options(running))));
+                            + (runningDaemons.size() == 1 ? "--local" : formatDirOptions(runningDaemons))));
         }
-        return local(only(running));
+        return local(requireSingleDaemon(runningDaemons));
     }
 
-    private static Path only(List<UserDaemons.Entry> daemons) {
+    private static Path requireSingleDaemon(List<UserDaemons.Entry> daemons) {
         if (daemons.size() > 1) {
             throw new TargetException(
-                    daemons.size() + " local daemons are running, so the target is ambiguous: add " + options(daemons),
+                    daemons.size() + " local daemons are running, so the target is ambiguous: add "
+                            + formatDirOptions(daemons),
                     null);
         }
         return daemons.get(0).dir();
     }
 
-    private static String options(List<UserDaemons.Entry> daemons) {
+    private static String formatDirOptions(List<UserDaemons.Entry> daemons) {
         return daemons.stream().map(daemon -> "--dir " + daemon.dir()).collect(joining(" or "));
     }
 }

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads ensembles that ensembled does not manage, with the user's own permissions. Changes nothing. */
+/** Reads ensembles that ensembled does not manage, with the user's own permissions. Access is read-only. */
 public final class ExistingEnsembles implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int EXEC_TIMEOUT_SECONDS = 10;
@@ -49,12 +49,12 @@ public final class ExistingEnsembles implements AutoCloseable {
      * @throws TargetException if the StatefulSet is missing or unreadable, or no server responds
      */
     public FoundEnsemble read(String namespace, String name) {
-        JsonNode set = get("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name)
+        JsonNode statefulSet = get("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name)
                 .orElseThrow(() -> new TargetException(
                         "there is no StatefulSet " + name + " in the namespace " + namespace + " of " + cluster
                                 + ": \"kubectl get statefulsets -A\" lists them",
                         null));
-        Map<String, String> labels = texts(set.at("/spec/template/metadata/labels"));
+        Map<String, String> labels = toStringMap(statefulSet.at("/spec/template/metadata/labels"));
         Map<Boolean, List<JsonNode>> pods = list("/api/v1/namespaces/" + namespace + "/pods")
                 .collect(partitioningBy(pod ->
                         pod.at("/metadata/ownerReferences/0/name").asText().equals(name)));
@@ -62,11 +62,11 @@ public final class ExistingEnsembles implements AutoCloseable {
         List<Map<String, String>> labelSets = Stream.concat(
                         Stream.of(labels), pods.get(true).stream().map(ExistingEnsembles::labels))
                 .toList();
-        Map<String, String> selector = texts(set.at("/spec/selector/matchLabels"));
+        Map<String, String> selector = toStringMap(statefulSet.at("/spec/selector/matchLabels"));
         return new FoundEnsemble(
-                set,
-                selecting(labelSets, "/api/v1/namespaces/" + namespace + "/services", "/spec/selector"),
-                selecting(
+                statefulSet,
+                listMatching(labelSets, "/api/v1/namespaces/" + namespace + "/services", "/spec/selector"),
+                listMatching(
                         List.of(labels),
                         "/apis/policy/v1/namespaces/" + namespace + "/poddisruptionbudgets",
                         "/spec/selector/matchLabels"),
@@ -74,15 +74,15 @@ public final class ExistingEnsembles implements AutoCloseable {
                         .filter(pod -> labels(pod).entrySet().containsAll(selector.entrySet()))
                         .map(FoundEnsemble::name)
                         .toList(),
-                server(set));
+                describeAnyServer(statefulSet));
     }
 
     /** Returns the objects in a list whose selector matches any of these label sets. */
-    private List<JsonNode> selecting(List<Map<String, String>> labelSets, String path, String selector) {
+    private List<JsonNode> listMatching(List<Map<String, String>> labelSets, String path, String selector) {
         return list(path)
                 .filter(object -> !object.at(selector).isEmpty()
                         && labelSets.stream().anyMatch(labels -> labels.entrySet()
-                                .containsAll(texts(object.at(selector)).entrySet())))
+                                .containsAll(toStringMap(object.at(selector)).entrySet())))
                 .toList();
     }
 
@@ -92,17 +92,19 @@ public final class ExistingEnsembles implements AutoCloseable {
     }
 
     private static Map<String, String> labels(JsonNode pod) {
-        return texts(pod.at("/metadata/labels"));
+        return toStringMap(pod.at("/metadata/labels"));
     }
 
     /** Returns the description of the first server that responds. */
-    private ServerDescription server(JsonNode set) {
-        int first = set.at("/spec/ordinals/start").asInt();
+    private ServerDescription describeAnyServer(JsonNode statefulSet) {
+        int firstOrdinal = statefulSet.at("/spec/ordinals/start").asInt();
         String reason = "it has no replicas";
-        for (int ordinal = first; ordinal < first + set.at("/spec/replicas").asInt(1); ordinal++) {
-            String pod = FoundEnsemble.name(set) + "-" + ordinal;
+        for (int ordinal = firstOrdinal;
+                ordinal < firstOrdinal + statefulSet.at("/spec/replicas").asInt(1);
+                ordinal++) {
+            String pod = FoundEnsemble.name(statefulSet) + "-" + ordinal;
             try {
-                return describe(set, pod);
+                return describe(statefulSet, pod);
             } catch (IOException e) {
                 reason = pod + ": " + e.getMessage();
             }
@@ -112,20 +114,20 @@ public final class ExistingEnsembles implements AutoCloseable {
     }
 
     /** Throws an IOException if this server does not respond, so that the caller can try the next. */
-    private ServerDescription describe(JsonNode set, String name) throws IOException {
+    private ServerDescription describe(JsonNode statefulSet, String name) throws IOException {
         PodResource pod = client.pods()
-                .inNamespace(set.at("/metadata/namespace").asText())
+                .inNamespace(statefulSet.at("/metadata/namespace").asText())
                 .withName(name);
-        String container = FoundEnsemble.container(set).path("name").asText();
-        try (LocalPortForward clients = pod.portForward(FoundEnsemble.clientPort(set))) {
-            HostPort address = new HostPort("127.0.0.1", clients.getLocalPort());
+        String container = FoundEnsemble.container(statefulSet).path("name").asText();
+        try (LocalPortForward tunnel = pod.portForward(FoundEnsemble.clientPort(statefulSet))) {
+            HostPort address = new HostPort("127.0.0.1", tunnel.getLocalPort());
             try {
-                return ServerDescription.read(address, command -> output(pod.inContainer(container), command));
+                return ServerDescription.read(address, command -> execute(pod.inContainer(container), command));
             } catch (IOException e) {
                 // A failed port-forward shows only as closed connections, so report its own error if it has one.
-                throw clients.getServerThrowables().stream()
+                throw tunnel.getServerThrowables().stream()
                         .findFirst()
-                        .map(failure -> new IOException(reason(failure), failure))
+                        .map(failure -> new IOException(describeForwardFailure(failure), failure))
                         .orElse(e);
             }
         } catch (KubernetesClientException e) {
@@ -133,17 +135,17 @@ public final class ExistingEnsembles implements AutoCloseable {
         }
     }
 
-    private static String reason(Throwable forwarding) {
-        return forwarding instanceof WebSocketHandshakeException refusal
+    private static String describeForwardFailure(Throwable error) {
+        return error instanceof WebSocketHandshakeException rejection
                 ? "the API server does not forward its port (HTTP status "
-                        + refusal.getResponse().code() + "). This needs RBAC permission to create pods/portforward"
-                : String.valueOf(forwarding.getMessage());
+                        + rejection.getResponse().code() + "). This needs RBAC permission to create pods/portforward"
+                : String.valueOf(error.getMessage());
     }
 
     /**
      * Runs a command in a container. Empty output is an error, because a server's configuration must not be guessed.
      */
-    private static String output(ContainerResource container, String... command) {
+    private static String execute(ContainerResource container, String... command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String problem = "";
@@ -166,15 +168,15 @@ public final class ExistingEnsembles implements AutoCloseable {
         return out.toString(UTF_8);
     }
 
-    private static Map<String, String> texts(JsonNode tree) {
+    private static Map<String, String> toStringMap(JsonNode tree) {
         return tree.properties().stream().collect(toUnmodifiableMap(Map.Entry::getKey, entry -> entry.getValue()
                 .asText()));
     }
 
     private Optional<JsonNode> get(String path) {
         try {
-            String answer = client.raw(path);
-            return answer == null ? Optional.empty() : Optional.of(JSON.readTree(answer));
+            String response = client.raw(path);
+            return response == null ? Optional.empty() : Optional.of(JSON.readTree(response));
         } catch (KubernetesClientException e) {
             throw new TargetException("cannot read " + path + " of " + cluster + ": " + new ApiFailure(e).message(), e);
         } catch (JsonProcessingException e) {

@@ -32,21 +32,22 @@ final class Kubeconfig {
 
     static Ensembles open(
             Optional<Path> file, Optional<String> context, Optional<String> namespace, boolean allNamespaces) {
-        Config config = withShortTimeouts(config(file, context));
-        Optional<String> found = namespace.or(() -> Optional.ofNullable(config.getNamespace()));
+        Config config = withShortTimeouts(loadConfig(file, context));
+        Optional<String> effectiveNamespace = namespace.or(() -> Optional.ofNullable(config.getNamespace()));
         String options = file.map(path -> " --kubeconfig " + path).orElse("")
                 + context.map(name -> " --context " + name).orElse("");
         return new ClusterEnsembles(
-                client(config),
+                createClient(config),
                 new ClusterEnsembles.Scope(
-                        allNamespaces ? Optional.empty() : Optional.of(found.orElse("default")),
-                        description(config),
+                        allNamespaces ? Optional.empty() : Optional.of(effectiveNamespace.orElse("default")),
+                        describeCluster(config),
                         options));
     }
 
-    static ClusterDiagnosticsCollector surroundings(
+    static ClusterDiagnosticsCollector openDiagnostics(
             Optional<Path> file, Optional<String> context, String daemonNamespace) {
-        return new ClusterDiagnosticsCollector(client(withShortTimeouts(config(file, context))), daemonNamespace);
+        return new ClusterDiagnosticsCollector(
+                createClient(withShortTimeouts(loadConfig(file, context))), daemonNamespace);
     }
 
     private static Config withShortTimeouts(Config config) {
@@ -56,22 +57,22 @@ final class Kubeconfig {
         return config;
     }
 
-    static ExistingEnsembles existing(Optional<Path> file, Optional<String> context) {
-        Config config = config(file, context);
-        return new ExistingEnsembles(client(config), description(config));
+    static ExistingEnsembles openExistingEnsembles(Optional<Path> file, Optional<String> context) {
+        Config config = loadConfig(file, context);
+        return new ExistingEnsembles(createClient(config), describeCluster(config));
     }
 
     /**
      * Connects to the daemon through a port-forward to its pod. No token is sent: permission to port-forward is
      * sufficient, and the daemon may lack the RBAC permission to review tokens.
      */
-    static DaemonApi forward(Optional<Path> file, Optional<String> context, String namespace) {
-        Config config = config(file, context);
+    static DaemonApi connectToDaemon(Optional<Path> file, Optional<String> context, String namespace) {
+        Config config = loadConfig(file, context);
         // The tunnel opens with the first request, and must stay open until the response arrives.
         config.setRequestTimeout((int) DaemonApi.RESPONSE_TIMEOUT.toMillis());
         config.setConnectionTimeout((int) DaemonApi.RESPONSE_TIMEOUT.toMillis());
-        KubernetesClient client = client(config);
-        Pod pod = daemon(client, namespace, description(config));
+        KubernetesClient client = createClient(config);
+        Pod pod = findDaemonPod(client, namespace, describeCluster(config));
         LocalPortForward tunnel = client.pods().resource(pod).portForward(DAEMON_PORT);
         return new DaemonApi(URI.create("http://127.0.0.1:" + tunnel.getLocalPort()), Optional.empty(), () -> {
             tunnel.close();
@@ -79,7 +80,7 @@ final class Kubeconfig {
         });
     }
 
-    private static Pod daemon(KubernetesClient client, String namespace, String cluster) {
+    private static Pod findDaemonPod(KubernetesClient client, String namespace, String cluster) {
         try {
             return client.pods().inNamespace(namespace).withLabels(DAEMON_LABELS).list().getItems().stream()
                     .filter(pod -> pod.getStatus() != null
@@ -99,7 +100,7 @@ final class Kubeconfig {
         }
     }
 
-    private static KubernetesClient client(Config config) {
+    private static KubernetesClient createClient(Config config) {
         return new KubernetesClientBuilder()
                 .withConfig(config)
                 // Commands work on JSON trees, because loading the client's model classes would take longer than the
@@ -110,7 +111,7 @@ final class Kubeconfig {
                 .build();
     }
 
-    private static Config config(Optional<Path> file, Optional<String> context) {
+    private static Config loadConfig(Optional<Path> file, Optional<String> context) {
         Config config = file.map(path -> read(path, context)).orElseGet(() -> fromEnvironment(context));
         if (context.isPresent()
                 && (config.getCurrentContext() == null
@@ -138,9 +139,9 @@ final class Kubeconfig {
      */
     static boolean exists() {
         Config config = Config.autoConfigure(null);
-        boolean named =
+        boolean hasCluster =
                 config.getCurrentContext() != null || !config.getMasterUrl().contains(Config.DEFAULT_MASTER_URL);
-        return exists(config) && (named || config.getOauthToken() != null || config.getAutoOAuthToken() != null);
+        return exists(config) && (hasCluster || config.getOauthToken() != null || config.getAutoOAuthToken() != null);
     }
 
     private static boolean exists(Config config) {
@@ -162,7 +163,7 @@ final class Kubeconfig {
         return config;
     }
 
-    private static String description(Config config) {
+    private static String describeCluster(Config config) {
         String context = config.getCurrentContext() == null
                 ? ""
                 : " (context " + config.getCurrentContext().getName() + ")";

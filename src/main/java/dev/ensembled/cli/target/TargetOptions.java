@@ -20,7 +20,7 @@ public final class TargetOptions {
     @ArgGroup(heading = "%nCluster or local daemon:%n", exclusive = false)
     private Options options = new Options();
 
-    private DefaultTarget chosen;
+    private DefaultTarget cachedTarget;
 
     private static final class Options {
         @Option(
@@ -52,7 +52,7 @@ public final class TargetOptions {
                 description = "Namespace (default: the context's namespace; all namespaces for a local daemon).")
         private String namespace;
 
-        boolean cluster() {
+        boolean selectsCluster() {
             return kubeconfig != null || context != null;
         }
     }
@@ -68,7 +68,7 @@ public final class TargetOptions {
 
     /** Like {@link #open()}, optionally for all namespaces. */
     public Ensembles open(boolean allNamespaces) {
-        if (options.cluster() && (options.local || options.dir != null)) {
+        if (options.selectsCluster() && (options.local || options.dir != null)) {
             throw TargetException.invalidArguments(
                     "--local and --dir exclude --kubeconfig and --context: choose the local daemon or a cluster");
         }
@@ -88,56 +88,57 @@ public final class TargetOptions {
 
     /** Returns the state directory if the target is a local daemon, explicitly or by default. */
     Optional<Path> localDirectory() {
-        return chosen().dir();
+        return target().dir();
     }
 
     /** Returns a note that says which target is used, if the user may expect a different one. */
     public Optional<String> note() {
-        return chosen().note();
+        return target().note();
     }
 
-    private DefaultTarget chosen() {
-        if (chosen == null) {
-            chosen = choose();
+    private DefaultTarget target() {
+        if (cachedTarget == null) {
+            cachedTarget = chooseTarget();
         }
-        return chosen;
+        return cachedTarget;
     }
 
-    private DefaultTarget choose() {
+    private DefaultTarget chooseTarget() {
         if (options.dir != null) {
             return DefaultTarget.local(options.dir);
         }
-        if (options.cluster()) {
+        if (options.selectsCluster()) {
             return options.local ? DefaultTarget.local(DEFAULT_DIR) : DefaultTarget.CLUSTER;
         }
         if (Files.isDirectory(DEFAULT_DIR) && (options.local || DirectoryLock.isHeld(DEFAULT_DIR))) {
             return DefaultTarget.local(DEFAULT_DIR);
         }
-        DefaultTarget found = DefaultTarget.of(
+        DefaultTarget defaultTarget = DefaultTarget.of(
                 UserDaemons.ofThisUser().running(),
                 Path.of("").toAbsolutePath(),
                 () -> !options.local && Kubeconfig.exists());
-        return options.local && found.dir().isEmpty() ? DefaultTarget.local(DEFAULT_DIR) : found;
+        return options.local && defaultTarget.dir().isEmpty() ? DefaultTarget.local(DEFAULT_DIR) : defaultTarget;
     }
 
     /** Connects to the cluster to read ensembles that ensembled does not manage. */
     public ExistingEnsembles existing() {
-        return Kubeconfig.existing(Optional.ofNullable(options.kubeconfig), Optional.ofNullable(options.context));
+        return Kubeconfig.openExistingEnsembles(
+                Optional.ofNullable(options.kubeconfig), Optional.ofNullable(options.context));
     }
 
     /** Opens the source of diagnostics for a report. */
     public DiagnosticsCollector surroundings(String daemonNamespace) {
         return localDirectory()
                 .<DiagnosticsCollector>map(LocalDiagnosticsCollector::new)
-                .orElseGet(() -> Kubeconfig.surroundings(
+                .orElseGet(() -> Kubeconfig.openDiagnostics(
                         Optional.ofNullable(options.kubeconfig),
                         Optional.ofNullable(options.context),
                         daemonNamespace));
     }
 
     /** Connects to the daemon through a port-forward to its pod. */
-    DaemonApi forwardedPort(String daemonNamespace) {
-        return Kubeconfig.forward(
+    DaemonApi connectByPortForward(String daemonNamespace) {
+        return Kubeconfig.connectToDaemon(
                 Optional.ofNullable(options.kubeconfig), Optional.ofNullable(options.context), daemonNamespace);
     }
 }

@@ -16,30 +16,30 @@ import java.util.Set;
  * reporting that would look like a failure. Problems that need user action are still shown immediately. Thread-safe.
  */
 final class FirstStart {
-    private final Set<EnsembleId> served = new HashSet<>();
+    private final Set<EnsembleId> startedEnsembles = new HashSet<>();
 
-    /** Whether an ensemble is in its first start, with nothing else to report. */
+    /** Whether an ensemble is starting for the first time and has no problem to report. */
     synchronized boolean isStarting(EnsembleId id, ReconcileCycle.Result result) {
         List<Member> members = result.observed().members();
         if (result.decision().isDone()
                 || (!members.isEmpty() && members.stream().allMatch(Member::serves))) {
-            served.add(id);
+            startedEnsembles.add(id);
         }
-        return !served.contains(id)
+        return !startedEnsembles.contains(id)
                 && !result.status().isTrue("Stalled")
                 && result.decision()
                         .closedGate()
                         .filter(gate -> gate.waitsFor() != WaitsFor.SERVERS)
                         .isEmpty()
-                && members.stream().noneMatch(FirstStart::crashed);
+                && members.stream().noneMatch(FirstStart::hasCrashed);
     }
 
     /** Forgets all other ensembles, so that a recreated ensemble counts as starting again. */
     synchronized void retain(Collection<EnsembleId> ids) {
-        served.retainAll(ids);
+        startedEnsembles.retainAll(ids);
     }
 
-    private static boolean crashed(Member member) {
+    private static boolean hasCrashed(Member member) {
         return member.instance()
                 .filter(instance -> instance.phase() == Phase.CRASHED)
                 .filter(instance -> instance.disk() == Disk.FINE || instance.disk() == Disk.CORRUPT)

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 
-/** Renders one frame of the live view. Pure. */
+/** Renders one frame of the live view. */
 final class Frame {
     private static final int MAX_NOTES = 20;
     private static final String ROW = "    %-3s %-12s %-14s %-12s %-6s %s";
@@ -26,33 +26,35 @@ final class Frame {
     /**
      * Returns the lines of a frame.
      *
-     * @param start tracks which ensembles are starting
-     * @param withTls returns an ensemble's TLS connect string, if it has one
+     * @param firstStart tracks which ensembles are starting
+     * @param tlsConnectString returns an ensemble's TLS connect string, if it has one
      * @param git the lines about the Git sources
      */
     static List<String> of(
             SortedMap<EnsembleId, ReconcileResult> latestResults,
-            FirstStart start,
-            Function<EnsembleId, Optional<String>> withTls,
+            FirstStart firstStart,
+            Function<EnsembleId, Optional<String>> tlsConnectString,
             List<String> git) {
         List<String> lines = new ArrayList<>(git);
         for (Map.Entry<EnsembleId, ReconcileResult> latest : latestResults.entrySet()) {
             lines.add("");
-            lines.addAll(ensemble(latest.getKey(), latest.getValue(), start, withTls.apply(latest.getKey())));
+            lines.addAll(renderEnsemble(
+                    latest.getKey(), latest.getValue(), firstStart, tlsConnectString.apply(latest.getKey())));
         }
         return lines.stream().map(SafeText::of).toList();
     }
 
     /** Returns the state of each Git source, with its unsynced ensembles and warnings. */
-    static List<String> git(Map<String, GitState> sources) {
+    static List<String> renderGit(Map<String, GitState> sources) {
         List<String> lines = new ArrayList<>();
-        sources.forEach((name, git) -> lines.addAll(git(sources.size() == 1 ? "Git" : "Git source " + name, git)));
+        sources.forEach(
+                (name, git) -> lines.addAll(renderGit(sources.size() == 1 ? "Git" : "Git source " + name, git)));
         return lines;
     }
 
-    private static List<String> git(String title, GitState git) {
+    private static List<String> renderGit(String title, GitState git) {
         List<String> lines = new ArrayList<>();
-        lines.add(state(title, git));
+        lines.add(describeSource(title, git));
         git.unsyncedEnsembles().forEach(unsynced -> lines.add("  " + unsynced));
         git.notes().stream().limit(MAX_NOTES).forEach(note -> lines.add("  note: " + note));
         if (git.notes().size() > MAX_NOTES) {
@@ -61,7 +63,7 @@ final class Frame {
         return lines.stream().map(SafeText::of).toList();
     }
 
-    private static String state(String title, GitState git) {
+    private static String describeSource(String title, GitState git) {
         String failure = git.fetchFailure()
                 .or(git::storeFailure)
                 .map(f -> "; " + f.what() + ". " + f.toDo())
@@ -78,30 +80,31 @@ final class Frame {
                 + violations;
     }
 
-    private static List<String> ensemble(
-            EnsembleId id, ReconcileResult latest, FirstStart start, Optional<String> withTls) {
+    private static List<String> renderEnsemble(
+            EnsembleId id, ReconcileResult latest, FirstStart firstStart, Optional<String> tlsConnectString) {
         List<String> lines = new ArrayList<>();
         Optional<EnsembleStatus> status = latest.result().map(result -> result.status());
-        boolean starts =
-                latest.result().filter(result -> start.isStarting(id, result)).isPresent();
+        boolean isStarting = latest.result()
+                .filter(result -> firstStart.isStarting(id, result))
+                .isPresent();
         lines.add("  " + id + "  "
-                + status.map(reported -> starts ? starting(reported) : headline(reported))
+                + status.map(currentStatus -> isStarting ? startupHeadline(currentStatus) : headline(currentStatus))
                         .orElse("not observed yet"));
-        status.ifPresent(reported -> findings(reported).forEach(finding -> lines.add("    " + finding)));
+        status.ifPresent(currentStatus -> findings(currentStatus).forEach(finding -> lines.add("    " + finding)));
         latest.unreportedFailure().ifPresent(failure -> lines.add("    reconciliation failed: " + failure));
         latest.result()
                 .map(result -> result.observed().connectString())
                 .filter(addresses -> !addresses.isEmpty())
                 .ifPresent(addresses -> lines.add("    connect string: " + addresses));
-        withTls.ifPresent(addresses -> lines.add("    connect string with TLS: " + addresses));
+        tlsConnectString.ifPresent(addresses -> lines.add("    connect string with TLS: " + addresses));
         status.ifPresent(s -> {
             lines.add(ROW.formatted("id", "role", "zxid", "revision", "ready", "since"));
-            s.members().forEach(member -> lines.add(row(member, starts)));
+            s.members().forEach(member -> lines.add(renderRow(member, isStarting)));
         });
         return lines;
     }
 
-    /** Returns what the ensemble is doing, or what it waits for. */
+    /** Returns what the ensemble is doing, or what it is waiting for. */
     static String headline(EnsembleStatus status) {
         RolloutStatus rollout = status.rollout();
         String outdated = rollout == null || rollout.outdated() == 0 ? "" : " [" + rollout.outdated() + " outdated]";
@@ -122,16 +125,16 @@ final class Frame {
     }
 
     /** Returns the headline for an ensemble's first start. */
-    static String starting(EnsembleStatus status) {
+    static String startupHeadline(EnsembleStatus status) {
         int servers = status.members().size();
         return "starting " + servers + (servers == 1 ? " server" : " servers");
     }
 
-    private static String row(MemberStatus member, boolean starts) {
+    private static String renderRow(MemberStatus member, boolean isStarting) {
         boolean ready = Boolean.TRUE.equals(member.ready());
         return ROW.formatted(
                         member.id(),
-                        starts && !ready ? "starting" : member.role(),
+                        isStarting && !ready ? "starting" : member.role(),
                         orDash(member.zxid()),
                         orDash(member.revision()),
                         ready ? "yes" : "no",

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The banner of {@code ensembled local}: the repository, the addresses and files, and how to push a change. Pure.
+ * The banner of {@code ensembled local}: the repository, the addresses and files, and how to push a change.
  *
  * @param repository the URL of the repository, or its local path
  * @param untouched whether the repository still matches the sample, so that the suggested edit is a real change
@@ -26,12 +26,13 @@ record Introduction(String repository, boolean untouched, String web, String hea
                 Ctrl-C stops all processes; the data is kept for the next start.
 
                 """
-                .formatted(repository, web, health, dir.resolve("endpoints.json"), dir.resolve("daemon.log"), next())
+                .formatted(
+                        repository, web, health, dir.resolve("endpoints.json"), dir.resolve("daemon.log"), nextSteps())
                 .lines()
                 .toList();
     }
 
-    private String next() {
+    private String nextSteps() {
         String plan = Shell.program() + " plan";
         if (!untouched) {
             return """
@@ -47,6 +48,6 @@ record Introduction(String repository, boolean untouched, String web, String hea
                   sed -i.bak 's/maxClientCnxns: .*/maxClientCnxns: 200/' ensembles/production/zookeeper.yaml
                   %s
                   git commit -am 'Allow more connections' && git push"""
-                .formatted(Shell.word(repository), plan);
+                .formatted(Shell.quote(repository), plan);
     }
 }

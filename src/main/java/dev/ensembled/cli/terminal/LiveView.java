@@ -37,9 +37,9 @@ public class LiveView implements Driver.Listener, AutoCloseable {
     private final Driver driver;
     private final Sources sources;
     private final PrintStream out = System.out;
-    private final Map<EnsembleId, List<String>> printed = new ConcurrentHashMap<>();
-    private final FirstStart start = new FirstStart();
-    private volatile Function<EnsembleId, Optional<String>> withTls = id -> Optional.empty();
+    private final Map<EnsembleId, List<String>> printedLines = new ConcurrentHashMap<>();
+    private final FirstStart firstStart = new FirstStart();
+    private volatile Function<EnsembleId, Optional<String>> tlsConnectString = id -> Optional.empty();
     private volatile boolean closed;
 
     LiveView(Settings settings, Driver driver, Sources sources) {
@@ -56,7 +56,7 @@ public class LiveView implements Driver.Listener, AutoCloseable {
      * @param tls returns an ensemble's TLS connect string, if it has one
      */
     public void start(String web, String health, Function<EnsembleId, Optional<String>> tls) {
-        withTls = tls;
+        tlsConnectString = tls;
         introduction(web, health).lines().forEach(out::println);
         Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "live-view-end"));
         if (!settings.terminal()) {
@@ -101,16 +101,16 @@ public class LiveView implements Driver.Listener, AutoCloseable {
     }
 
     private void redraw() {
-        int lines = 0;
+        int frameHeight = 0;
         try {
             while (!closed) {
                 SortedMap<EnsembleId, ReconcileResult> latest = driver.latestResults();
-                start.retain(latest.keySet());
-                List<String> frame = Frame.of(latest, start, withTls, Frame.git(sources.states()));
-                out.print((lines == 0 ? "" : UP_AND_CLEAR.formatted(lines))
+                firstStart.retain(latest.keySet());
+                List<String> frame = Frame.of(latest, firstStart, tlsConnectString, Frame.renderGit(sources.states()));
+                out.print((frameHeight == 0 ? "" : UP_AND_CLEAR.formatted(frameHeight))
                         + WITHOUT_WRAPPING.formatted(String.join("\n", frame) + "\n"));
                 out.flush();
-                lines = frame.size();
+                frameHeight = frame.size();
                 Thread.sleep(REDRAW_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -118,15 +118,15 @@ public class LiveView implements Driver.Listener, AutoCloseable {
         }
     }
 
-    /** Prints changes of the Git source, since a change may affect no ensemble. */
+    /** Prints Git source changes separately, since they do not always affect an ensemble. */
     private void followGit() {
-        List<String> before = List.of();
+        List<String> previousLines = List.of();
         try {
             while (!closed) {
-                List<String> now = Frame.git(sources.states());
-                List<String> known = before;
-                now.stream().filter(line -> !known.contains(line)).forEach(out::println);
-                before = now;
+                List<String> currentLines = Frame.renderGit(sources.states());
+                List<String> shownLines = previousLines;
+                currentLines.stream().filter(line -> !shownLines.contains(line)).forEach(out::println);
+                previousLines = currentLines;
                 Thread.sleep(REDRAW_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -143,27 +143,27 @@ public class LiveView implements Driver.Listener, AutoCloseable {
         latest.unreportedFailure().ifPresent(failure -> lines.add("reconciliation failed: " + failure));
         latest.result().ifPresent(result -> {
             lines.addAll(Frame.findings(result.status()));
-            if (start.isStarting(id, result)) {
-                lines.add(Frame.starting(result.status()));
+            if (firstStart.isStarting(id, result)) {
+                lines.add(Frame.startupHeadline(result.status()));
                 return;
             }
             lines.add(Frame.headline(result.status()));
             if (!result.observed().connectString().isEmpty()) {
                 lines.add("connect string: " + result.observed().connectString());
             }
-            withTls.apply(id).ifPresent(addresses -> lines.add("connect string with TLS: " + addresses));
+            tlsConnectString.apply(id).ifPresent(addresses -> lines.add("connect string with TLS: " + addresses));
             result.status().members().forEach(member -> lines.add("member " + member.id() + " is " + member.role()));
         });
-        List<String> before = Objects.requireNonNullElse(printed.put(id, lines), List.of());
+        List<String> previousLines = Objects.requireNonNullElse(printedLines.put(id, lines), List.of());
         lines.stream()
-                .filter(line -> !before.contains(line))
+                .filter(line -> !previousLines.contains(line))
                 .forEach(line -> out.println(SafeText.of(id + ": " + line)));
     }
 
     @Override
     public void gone(EnsembleId id) {
-        printed.remove(id);
-        start.retain(printed.keySet());
+        printedLines.remove(id);
+        firstStart.retain(printedLines.keySet());
         out.println(id + ": removed");
     }
 }

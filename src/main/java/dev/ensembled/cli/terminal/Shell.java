@@ -29,12 +29,12 @@ final class Shell {
                         .filter(Files::isExecutable)
                         .findFirst()
                         .map(launcher ->
-                                word(launcher.toAbsolutePath().normalize().toString()))
+                                quote(launcher.toAbsolutePath().normalize().toString()))
                         .orElse(name);
     }
 
-    /** Quotes a text as one shell word, if necessary. */
-    static String word(String text) {
+    /** Quotes a string as one shell word, if necessary. */
+    static String quote(String text) {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

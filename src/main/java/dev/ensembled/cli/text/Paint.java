@@ -13,22 +13,22 @@ public record Paint(boolean enabled) {
     }
 
     public String bold(String text) {
-        return with("1", text);
+        return colorize("1", text);
     }
 
     public String red(String text) {
-        return with("31", text);
+        return colorize("31", text);
     }
 
     public String yellow(String text) {
-        return with("33", text);
+        return colorize("33", text);
     }
 
     public String green(String text) {
-        return with("32", text);
+        return colorize("32", text);
     }
 
-    private String with(String code, String text) {
+    private String colorize(String code, String text) {
         return enabled ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
     }
 }

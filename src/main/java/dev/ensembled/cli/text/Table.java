@@ -46,7 +46,7 @@ public final class Table {
         return lines(Integer.MAX_VALUE);
     }
 
-    /** Returns the lines, wrapped to the width of the terminal, which the launcher passes on. */
+    /** Returns the lines, wrapped to the width of the terminal, as reported by the launcher. */
     public List<String> wrapped() {
         int width = Integer.getInteger("ensembled.columns", 0);
         return lines(width < MIN_WIDTH ? DEFAULT_WIDTH : width);
@@ -54,28 +54,28 @@ public final class Table {
 
     List<String> lines(int width) {
         int[] widths = new int[columns];
-        int[] words = new int[columns];
+        int[] minWidths = new int[columns];
         for (Row row : rows) {
             for (int column = 0; column < columns; column++) {
                 String cell = row.cells().get(column);
                 widths[column] = Math.max(widths[column], length(cell));
-                for (String word : words(cell)) {
-                    words[column] = Math.max(words[column], length(word));
+                for (String word : splitWords(cell)) {
+                    minWidths[column] = Math.max(minWidths[column], length(word));
                 }
             }
         }
         int excess = IntStream.of(widths).sum() + GAP.length() * (columns - 1) - width;
-        while (excess > 0 && narrow(widths, words)) {
+        while (excess > 0 && narrow(widths, minWidths)) {
             excess--;
         }
         return rows.stream().flatMap(row -> lines(row, widths)).toList();
     }
 
-    /** Narrows by one character the widest column that is still wider than its longest word. */
-    private static boolean narrow(int[] widths, int[] words) {
+    /** Finds the widest column that is still wider than its longest word, and narrows it by one character. */
+    private static boolean narrow(int[] widths, int[] minWidths) {
         OptionalInt widest = IntStream.range(0, widths.length)
-                .filter(column -> widths[column] > words[column])
-                .reduce((one, other) -> widths[other] > widths[one] ? other : one);
+                .filter(column -> widths[column] > minWidths[column])
+                .reduce((left, right) -> widths[right] > widths[left] ? right : left);
         widest.ifPresent(column -> widths[column]--);
         return widest.isPresent();
     }
@@ -86,7 +86,7 @@ public final class Table {
                 .toList();
         int height = cells.stream().mapToInt(List::size).max().orElse(1);
         return IntStream.range(0, height)
-                .mapToObj(line -> line(
+                .mapToObj(line -> formatLine(
                         cells.stream()
                                 .map(cell -> line < cell.size() ? cell.get(line) : "")
                                 .toList(),
@@ -97,7 +97,7 @@ public final class Table {
     private static List<String> wrap(String cell, int width) {
         List<String> lines = new ArrayList<>();
         String line = "";
-        for (String word : words(cell)) {
+        for (String word : splitWords(cell)) {
             if (!line.isEmpty() && length(line) + 1 + length(word) > width) {
                 lines.add(line);
                 line = "";
@@ -109,11 +109,11 @@ public final class Table {
     }
 
     /** Leading spaces are indentation, and stay attached to the first word. */
-    private static String[] words(String cell) {
+    private static String[] splitWords(String cell) {
         return cell.split("(?<=\\S) ");
     }
 
-    private static String line(List<String> cells, int[] widths) {
+    private static String formatLine(List<String> cells, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < widths.length; column++) {
             String cell = cells.get(column);

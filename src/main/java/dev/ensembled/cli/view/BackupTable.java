@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The output of {@code backups}. Pure. */
+/** Formats the output of the {@code backups} command. */
 public final class BackupTable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int KIB = 1024;
@@ -40,7 +40,7 @@ public final class BackupTable {
             lines.add("no backups of " + ensemble.id());
         } else {
             Table table = new Table("TIME", "AGE", "ZNODES", "SIZE", "TOOK", "ZXID", "VERSION");
-            status.backups().forEach(backup -> add(table, backup));
+            status.backups().forEach(backup -> addRow(table, backup));
             lines.addAll(table.lines());
         }
         if (status.running() != null) {
@@ -48,24 +48,24 @@ public final class BackupTable {
         }
         if (status.failed() != null) {
             lines.add(paint.red(
-                    text(status.failed().time()) + ": " + status.failed().message()));
+                    orDash(status.failed().time()) + ": " + status.failed().message()));
         }
-        lines.add(next());
+        lines.add(describeNextBackup());
         return lines;
     }
 
-    private String next() {
+    private String describeNextBackup() {
         Optional<BackupSpec> spec = ensemble.backupSpec();
         if (spec.isEmpty()) {
             return "the spec asks for no backups: push \"backup: {}\" below \"spec:\"";
         }
-        return due(spec.get())
+        return nextDueTime(spec.get())
                 .filter(now::isBefore)
-                .map(due -> "next: " + due)
+                .map(dueTime -> "next: " + dueTime)
                 .orElse("next: as soon as the ensemble is settled");
     }
 
-    private Optional<Instant> due(BackupSpec spec) {
+    private Optional<Instant> nextDueTime(BackupSpec spec) {
         return status.newest().map(newest -> spec.next(newest.instant()));
     }
 
@@ -78,36 +78,36 @@ public final class BackupTable {
         return root;
     }
 
-    private void add(Table table, Backup backup) {
+    private void addRow(Table table, Backup backup) {
         table.add(
                 UnaryOperator.identity(),
-                text(backup.time()),
+                orDash(backup.time()),
                 Age.of(EnsembleResource.instant(backup.time()), now),
-                text(backup.znodes()),
-                size(backup.bytes()),
-                took(backup),
-                text(backup.zxid()),
-                text(backup.version())
-                        + (backup.upgrade() == null ? "" : ", before " + text(backup.upgrade()))
-                        + (backup.rollback() == null ? "" : ", before the rollback to " + text(backup.rollback()))
+                orDash(backup.znodes()),
+                formatSize(backup.bytes()),
+                formatDuration(backup),
+                orDash(backup.zxid()),
+                orDash(backup.version())
+                        + (backup.upgrade() == null ? "" : ", before " + orDash(backup.upgrade()))
+                        + (backup.rollback() == null ? "" : ", before the rollback to " + orDash(backup.rollback()))
                         + (backup.stop() == null ? "" : ", before a stop"));
     }
 
     /** Describes a backup in one line. */
     public static String describe(Backup backup) {
-        return text(backup.time()) + ", " + text(backup.znodes()) + " znodes, " + size(backup.bytes()) + ", took "
-                + took(backup);
+        return orDash(backup.time()) + ", " + orDash(backup.znodes()) + " znodes, " + formatSize(backup.bytes())
+                + ", took " + formatDuration(backup);
     }
 
-    private static String took(Backup backup) {
+    private static String formatDuration(Backup backup) {
         return backup.seconds() == null ? "-" : Age.of(Duration.ofSeconds(backup.seconds()));
     }
 
-    private static String text(Object value) {
+    private static String orDash(Object value) {
         return value == null ? "-" : SafeText.of(value.toString());
     }
 
-    private static String size(Long bytes) {
+    private static String formatSize(Long bytes) {
         if (bytes == null) {
             return "-";
         }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The table of {@code get}: one line for each ensemble. Pure. */
+/** Formats the output of the {@code get} command as a table with one row per ensemble. */
 public final class EnsembleTable {
     private static final int MAX_REASON_LENGTH = 60;
     private static final int COMMIT_LENGTH = 10;
@@ -40,17 +40,17 @@ public final class EnsembleTable {
                         "AGE",
                         "REASON")
                 : new Table("NAMESPACE", "NAME", "READY", "VERSION", "STATE", "REASON", "COMMIT", "AGE");
-        ensembles.forEach(each -> add(table, each, wide, paint, now));
+        ensembles.forEach(resource -> addRow(table, resource, wide, paint, now));
         return table.lines();
     }
 
-    private static void add(Table table, EnsembleResource ensemble, boolean wide, Paint paint, Instant now) {
+    private static void addRow(Table table, EnsembleResource ensemble, boolean wide, Paint paint, Instant now) {
         Summary summary = Summary.of(ensemble);
         String namespace = ensemble.id().namespace();
         String name = ensemble.id().name();
         String ready = ensemble.status()
                 .condition("Ready")
-                .map(found -> found.status())
+                .map(condition -> condition.status())
                 .orElse("-");
         String version = SafeText.of(ensemble.version());
         String age = Age.of(ensemble.created(), now);
@@ -69,7 +69,7 @@ public final class EnsembleTable {
                     summary.title(),
                     commit(ensemble),
                     age,
-                    withFindings(ensemble, reason(ensemble, summary), UnaryOperator.identity()));
+                    prependFindings(ensemble, reason(ensemble, summary), UnaryOperator.identity()));
         } else {
             table.add(
                     Colors.of(ensemble, paint),
@@ -78,21 +78,24 @@ public final class EnsembleTable {
                     ready,
                     version,
                     summary.title(),
-                    withFindings(ensemble, reason(ensemble, summary), EnsembleTable::shortened),
+                    prependFindings(ensemble, reason(ensemble, summary), EnsembleTable::truncate),
                     commit(ensemble),
                     age);
         }
     }
 
-    /** A settled ensemble has no reason, unless it does not follow its file. */
+    /** A settled ensemble has no reason, unless it is out of sync with its file. */
     private static String reason(EnsembleResource ensemble, Summary summary) {
         return Summary.sourceProblem(ensemble)
                 .filter(problem -> summary.state().isDone())
                 .orElse(summary.state().isDone() ? "" : summary.reason());
     }
 
-    /** The names of all findings come first, and are never cut off. The first finding's message stands in for an empty reason. */
-    private static String withFindings(EnsembleResource ensemble, String reason, UnaryOperator<String> shorten) {
+    /**
+     * The names of all findings come first, and are never cut off. If the reason is empty, the first finding's message
+     * is shown instead.
+     */
+    private static String prependFindings(EnsembleResource ensemble, String reason, UnaryOperator<String> shorten) {
         List<ReportedFinding> findings = ReportedFinding.in(ensemble.status());
         if (findings.isEmpty()) {
             return shorten.apply(reason);
@@ -101,7 +104,7 @@ public final class EnsembleTable {
                 + shorten.apply(reason.isEmpty() ? findings.get(0).message() : reason);
     }
 
-    private static String shortened(String reason) {
+    private static String truncate(String reason) {
         return reason.codePointCount(0, reason.length()) <= MAX_REASON_LENGTH
                 ? reason
                 : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH - 3))

@@ -30,18 +30,18 @@ public final class HistoryLines {
 
     /** Returns the lines for these commits. */
     public static List<String> of(List<RecordedCommit> commits, Paint paint, Instant now) {
-        HistoryLines lines = new HistoryLines(paint, now);
-        List<String> all = new ArrayList<>();
+        HistoryLines formatter = new HistoryLines(paint, now);
+        List<String> result = new ArrayList<>();
         for (RecordedCommit commit : commits) {
-            if (!all.isEmpty()) {
-                all.add("");
+            if (!result.isEmpty()) {
+                result.add("");
             }
-            all.addAll(lines.of(commit));
+            result.addAll(formatter.formatCommit(commit));
         }
-        return all;
+        return result;
     }
 
-    private List<String> of(RecordedCommit commit) {
+    private List<String> formatCommit(RecordedCommit commit) {
         List<String> lines = new ArrayList<>();
         String name = commit.commit().isEmpty()
                 ? "without a commit"
@@ -50,15 +50,16 @@ public final class HistoryLines {
                                 .substring(
                                         0,
                                         Math.min(SHORT_COMMIT, commit.commit().length()));
-        lines.add(paint.bold(SafeText.of(name)) + ", generation " + commit.generation() + ": " + end(commit));
-        Optional.ofNullable(commit.changes()).ifPresent(changes -> lines.addAll(changes(changes)));
+        lines.add(
+                paint.bold(SafeText.of(name)) + ", generation " + commit.generation() + ": " + describeOutcome(commit));
+        Optional.ofNullable(commit.changes()).ifPresent(changes -> lines.addAll(formatChanges(changes)));
         if (!commit.steps().isEmpty() || !commit.holds().isEmpty()) {
             lines.addAll(table(commit).wrapped());
         }
         return lines;
     }
 
-    private List<String> changes(RecordedChanges changes) {
+    private List<String> formatChanges(RecordedChanges changes) {
         List<String> lines = new ArrayList<>(ChangeLines.of(changes.fields(), paint));
         if (changes.more() > 0) {
             lines.add(INDENT + "and " + changes.more() + " more fields");
@@ -66,22 +67,27 @@ public final class HistoryLines {
         return lines;
     }
 
-    private String end(RecordedCommit commit) {
+    private String describeOutcome(RecordedCommit commit) {
         if (commit.done() != null) {
             return paint.green("done") + " in " + Age.of(Duration.between(commit.begun(), commit.done())) + ", "
-                    + at(commit.done());
+                    + formatTime(commit.done());
         }
         return commit.openHold()
                 .map(hold -> (hold.stalled() ? paint.red("stalled") : paint.yellow("held")) + " by the gate "
                         + hold.gate() + " for " + Age.of(Duration.between(hold.since(), now)))
-                .orElse("not done, begun " + at(commit.begun()));
+                .orElse("not done, begun " + formatTime(commit.begun()));
     }
 
     private Table table(RecordedCommit commit) {
         Table table = new Table(INDENT + "TIME", "STEP", "ROLE", "TOOK", "WHY");
         HistoryEntry.of(commit, now)
                 .forEach(entry -> table.add(
-                        color(entry), INDENT + at(entry.at()), entry.what(), entry.role(), entry.took(), entry.why()));
+                        color(entry),
+                        INDENT + formatTime(entry.at()),
+                        entry.what(),
+                        entry.role(),
+                        entry.took(),
+                        entry.why()));
         return table;
     }
 
@@ -93,7 +99,7 @@ public final class HistoryLines {
         };
     }
 
-    private static String at(Instant time) {
+    private static String formatTime(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

@@ -21,7 +21,7 @@ public final class PlanText {
     private final List<String> lines = new ArrayList<>();
 
     /** The number of the last step that was printed. */
-    private int row;
+    private int stepNumber;
 
     private PlanText(Paint paint) {
         this.paint = paint;
@@ -36,37 +36,38 @@ public final class PlanText {
 
     private void write(CommitPlan plan) {
         lines.add(paint.bold(color(plan.result()).apply(PlanSummary.of(plan))));
-        plan.violations().forEach(violation -> lines.add(INDENT + paint.red(safe(violation.toString()))));
+        plan.violations().forEach(violation -> lines.add(INDENT + paint.red(sanitize(violation.toString()))));
         plan.ensembles().stream().filter(EnsemblePlan::isOfInterest).forEach(this::write);
         if (!plan.notes().isEmpty()) {
             lines.add("");
-            plan.notes().forEach(note -> lines.add("note: " + safe(note)));
+            plan.notes().forEach(note -> lines.add("note: " + sanitize(note)));
         }
     }
 
     private void write(EnsemblePlan plan) {
         lines.add("");
-        lines.add(paint.bold(safe(plan.id().toString())) + ": " + PlanSummary.of(plan)
-                + (plan.file() == null ? "" : " (" + safe(plan.file()) + ")"));
+        lines.add(paint.bold(sanitize(plan.id().toString())) + ": " + PlanSummary.of(plan)
+                + (plan.file() == null ? "" : " (" + sanitize(plan.file()) + ")"));
         if (plan.reason() != null) {
-            lines.add(INDENT + safe(plan.reason()));
+            lines.add(INDENT + sanitize(plan.reason()));
         }
-        plan.findings().forEach(finding -> lines.add(INDENT + paint.yellow("at risk") + ": " + safe(finding.line())));
+        plan.findings()
+                .forEach(finding -> lines.add(INDENT + paint.yellow("at risk") + ": " + sanitize(finding.line())));
         lines.addAll(ChangeLines.of(plan.changes(), paint));
-        row = 0;
+        stepNumber = 0;
         writeSteps(plan.steps());
         plan.evictions().stream()
-                .filter(trial -> !trial.allowed())
-                .forEach(trial -> lines.add(INDENT
-                        + paint.yellow("the eviction of " + safe(trial.instance()) + " would be blocked now")
-                        + ": " + safe(trial.message())));
-        plan.notes().forEach(note -> lines.add(INDENT + "note: " + safe(note)));
+                .filter(dryRun -> !dryRun.allowed())
+                .forEach(dryRun -> lines.add(INDENT
+                        + paint.yellow("the eviction of " + sanitize(dryRun.instance()) + " would be blocked now")
+                        + ": " + sanitize(dryRun.message())));
+        plan.notes().forEach(note -> lines.add(INDENT + "note: " + sanitize(note)));
         if (plan.ending() != null) {
             write(plan, plan.ending());
         }
         if (plan.afterGate() != null) {
             lines.add("");
-            lines.add(INDENT + paint.bold(safe(PlanSummary.of(plan.afterGate()))) + ":");
+            lines.add(INDENT + paint.bold(sanitize(PlanSummary.of(plan.afterGate()))) + ":");
             writeSteps(plan.afterGate().steps());
             writeClosedGate(plan.afterGate().ending());
         }
@@ -77,19 +78,19 @@ public final class PlanText {
             return;
         }
         Table table = new Table(INDENT, "STEP", "ROLE", "MAY FAIL", "TAKES", "WHY");
-        List<PlannedStep> shown =
+        List<PlannedStep> visibleSteps =
                 steps.stream().filter(PlannedStep::isOfInterest).toList();
-        for (PlannedStep step : shown) {
-            row++;
+        for (PlannedStep step : visibleSteps) {
+            stepNumber++;
             step.waits()
                     .forEach(wait -> table.add(paint::yellow, INDENT, "wait: " + PlanSummary.of(wait), "", "", "", ""));
             UnaryOperator<String> color = step.restart() ? paint::bold : UnaryOperator.identity();
             table.add(
                     color,
-                    INDENT + row,
-                    safe(step.step()),
+                    INDENT + stepNumber,
+                    sanitize(step.step()),
                     Objects.requireNonNullElse(step.role(), ""),
-                    mayFail(step),
+                    describeTolerance(step),
                     PlanSummary.takes(step),
                     PlanSummary.why(step));
         }
@@ -97,7 +98,7 @@ public final class PlanText {
         lines.addAll(table.wrapped());
     }
 
-    private static String mayFail(PlannedStep step) {
+    private static String describeTolerance(PlannedStep step) {
         Integer voters = step.votersThatMayFail();
         if (!step.restart() || voters == null) {
             return "";
@@ -105,23 +106,23 @@ public final class PlanText {
         return voters < 0 ? "no quorum" : voters + (voters == 1 ? " voter" : " voters");
     }
 
-    private void write(EnsemblePlan plan, PlannedEnding ending) {
-        if (ending.kind() == PlannedEnding.Kind.DONE) {
+    private void write(EnsemblePlan plan, PlannedEnding outcome) {
+        if (outcome.kind() == PlannedEnding.Kind.DONE) {
             plan.expectedSeconds()
                     .ifPresent(seconds -> lines.add(
                             INDENT + "the restarts take about " + PlanSummary.duration(seconds) + " together"));
             return;
         }
-        writeClosedGate(ending);
+        writeClosedGate(outcome);
     }
 
-    private void writeClosedGate(PlannedEnding ending) {
-        if (ending.kind() == PlannedEnding.Kind.DONE) {
+    private void writeClosedGate(PlannedEnding outcome) {
+        if (outcome.kind() == PlannedEnding.Kind.DONE) {
             return;
         }
-        UnaryOperator<String> color = ending.kind() == PlannedEnding.Kind.REFUSED ? paint::red : paint::yellow;
-        lines.add(INDENT + color.apply(PlanSummary.of(ending)) + ": " + safe(ending.reason())
-                + (ending.docs() == null ? "" : " (" + ending.docs() + ")"));
+        UnaryOperator<String> color = outcome.kind() == PlannedEnding.Kind.REFUSED ? paint::red : paint::yellow;
+        lines.add(INDENT + color.apply(PlanSummary.of(outcome)) + ": " + sanitize(outcome.reason())
+                + (outcome.docs() == null ? "" : " (" + outcome.docs() + ")"));
     }
 
     private UnaryOperator<String> color(CommitPlan.Result result) {
@@ -132,7 +133,7 @@ public final class PlanText {
         };
     }
 
-    private static String safe(String text) {
+    private static String sanitize(String text) {
         return SafeText.of(text);
     }
 }

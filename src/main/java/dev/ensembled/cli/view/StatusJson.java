@@ -10,7 +10,7 @@ import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.util.Optional;
 
-/** The JSON output of {@code status}: the summary that {@link StatusText} prints, and the resource's status. Pure. */
+/** The JSON output of {@code status}: the summary that {@link StatusText} prints, and the resource's status. */
 public final class StatusJson {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .defaultPropertyInclusion(
@@ -36,14 +36,14 @@ public final class StatusJson {
             root.put("since", summary.since());
         }
         root.set("findings", JSON.valueToTree(ReportedFinding.in(ensemble.status())));
-        summary.gate().ifPresent(gate -> gate(root.putObject("gate"), gate));
+        summary.gate().ifPresent(gate -> writeGate(root.putObject("gate"), gate));
         command.ifPresent(text -> root.put("command", text));
         root.put("generation", ensemble.generation());
         root.set("status", JSON.valueToTree(ensemble.status()));
         return root;
     }
 
-    private static void gate(ObjectNode node, Gate gate) {
+    private static void writeGate(ObjectNode node, Gate gate) {
         node.put("name", gate.toString());
         node.put("waitsFor", gate.waitsFor().name().toLowerCase(java.util.Locale.ROOT));
         gate.opensWhen().ifPresent(text -> node.put("opensWhen", text));

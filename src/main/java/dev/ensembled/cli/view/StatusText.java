@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The text output of {@code status}: the ensemble's current activity first, then the details. Pure. */
+/** The text output of {@code status}: the ensemble's current activity first, then the details. */
 public final class StatusText {
     private static final String LINE = "  %-11s %s";
 
@@ -71,7 +71,7 @@ public final class StatusText {
 
     private void addGate(Optional<String> command) {
         summary.gate().ifPresent(gate -> {
-            add("waits for", waitsFor(gate));
+            add("waits for", describeWait(gate));
             gate.opensWhen().ifPresent(text -> add("opens when", text));
             gate.whatToDo().ifPresent(text -> add("to do", text));
             add("see", gate.docs());
@@ -85,7 +85,7 @@ public final class StatusText {
                 .ifPresent(pending -> add("pending", "a change of the pods is rolled out after the start"));
     }
 
-    private static String waitsFor(Gate gate) {
+    private static String describeWait(Gate gate) {
         return gate == Gate.WINDOW || gate == Gate.SOAK
                 ? "the clock"
                 : gate.waitsFor().name().toLowerCase(java.util.Locale.ROOT);
@@ -104,8 +104,8 @@ public final class StatusText {
                 .ifPresent(available -> add("serves", SafeText.of(available.message())));
         ensemble.status()
                 .condition(FaultTolerance.CONDITION)
-                .filter(tolerant -> !FaultTolerance.Reason.isRisk(tolerant.reason()))
-                .ifPresent(tolerant -> add("placement", SafeText.of(tolerant.message())));
+                .filter(tolerance -> !FaultTolerance.Reason.isRisk(tolerance.reason()))
+                .ifPresent(tolerance -> add("placement", SafeText.of(tolerance.message())));
         Optional.ofNullable(ensemble.status().rollout())
                 .map(RolloutStatus::outdated)
                 .filter(outdated -> outdated > 0)
@@ -159,20 +159,20 @@ public final class StatusText {
                 cells(
                         hasNodes,
                         member.id().toString(),
-                        text(member.name()),
-                        text(member.role()),
+                        orDash(member.name()),
+                        orDash(member.role()),
                         Boolean.TRUE.equals(member.ready()) ? "yes" : "no",
-                        text(member.revision()),
+                        orDash(member.revision()),
                         Age.of(EnsembleResource.instant(member.since()), now),
-                        text(member.node())));
+                        orDash(member.node())));
     }
 
     /** The last cell is the node, which local mode does not have. */
-    private static String[] cells(boolean hasNodes, String... all) {
-        return hasNodes ? all : Arrays.copyOf(all, all.length - 1);
+    private static String[] cells(boolean hasNodes, String... values) {
+        return hasNodes ? values : Arrays.copyOf(values, values.length - 1);
     }
 
-    private static String text(String value) {
+    private static String orDash(String value) {
         return value == null ? "-" : SafeText.of(value);
     }
 

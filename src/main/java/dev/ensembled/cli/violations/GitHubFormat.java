@@ -22,26 +22,26 @@ final class GitHubFormat implements ViolationFormat {
         if (violations.size() > MAX_ANNOTATIONS) {
             out.println("GitHub shows only " + MAX_ANNOTATIONS + " errors of a step at their lines. The other "
                     + (violations.size() - MAX_ANNOTATIONS) + ":");
-            violations.stream().skip(MAX_ANNOTATIONS).forEach(each -> out.println(SafeText.of(each.toString())));
+            violations.stream().skip(MAX_ANNOTATIONS).forEach(error -> out.println(SafeText.of(error.toString())));
         }
         out.println(TextFormat.summary(parsed, files));
     }
 
     private static String command(String level, Violation violation) {
         String title = violation.field().isEmpty() ? "ensembled" : violation.field();
-        return "::" + level + " file=" + property(violation.file()) + ",line=" + violation.line() + ",col="
-                + violation.column() + ",title=" + property(SafeText.of(title)) + "::"
-                + data(SafeText.of(
+        return "::" + level + " file=" + escapeProperty(violation.file()) + ",line=" + violation.line() + ",col="
+                + violation.column() + ",title=" + escapeProperty(SafeText.of(title)) + "::"
+                + escapeData(SafeText.of(
                         violation.field().isEmpty()
                                 ? violation.message()
                                 : violation.field() + ": " + violation.message()));
     }
 
-    private static String data(String text) {
+    private static String escapeData(String text) {
         return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A");
     }
 
-    private static String property(String text) {
-        return data(text).replace(":", "%3A").replace(",", "%2C");
+    private static String escapeProperty(String text) {
+        return escapeData(text).replace(":", "%3A").replace(",", "%2C");
     }
 }

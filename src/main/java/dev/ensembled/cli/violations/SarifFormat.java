@@ -33,12 +33,12 @@ record SarifFormat(String version) implements ViolationFormat {
         // The positions count characters, as YAML parsers do.
         run.put("columnKind", "unicodeCodePoints");
         List<String> rules = Stream.concat(parsed.violations().stream(), ofEnsembles(parsed).stream())
-                .map(SarifFormat::rule)
+                .map(SarifFormat::ruleId)
                 .distinct()
                 .sorted()
                 .toList();
-        ArrayNode described = driver.putArray("rules");
-        rules.forEach(rule -> described.add(description(rule)));
+        ArrayNode ruleDescriptions = driver.putArray("rules");
+        rules.forEach(rule -> ruleDescriptions.add(description(rule)));
         ArrayNode results = run.putArray("results");
         parsed.violations().forEach(violation -> results.add(result("error", violation, rules)));
         ofEnsembles(parsed).forEach(note -> results.add(result("note", note, rules)));
@@ -66,7 +66,7 @@ record SarifFormat(String version) implements ViolationFormat {
     }
 
     private static ObjectNode result(String level, Violation violation, List<String> rules) {
-        String rule = rule(violation);
+        String rule = ruleId(violation);
         ObjectNode result = JsonNodeFactory.instance.objectNode();
         result.put("ruleId", rule).put("ruleIndex", rules.indexOf(rule)).put("level", level);
         result.putObject("message")
@@ -87,9 +87,9 @@ record SarifFormat(String version) implements ViolationFormat {
         return result;
     }
 
-    private static String rule(Violation violation) {
-        var found = RULE.matcher(violation.field());
-        return found.lookingAt() ? found.group() : "file";
+    private static String ruleId(Violation violation) {
+        var matcher = RULE.matcher(violation.field());
+        return matcher.lookingAt() ? matcher.group() : "file";
     }
 
     /** A relative reference is resolved against the root of the repository; an absolute path becomes a file URI. */

@@ -13,14 +13,15 @@ final class TextFormat implements ViolationFormat {
     }
 
     static String summary(ParsedCommit parsed, int files) {
-        String valid = counted(parsed.ensembles().size(), "valid ensemble") + " in " + counted(files, "file");
+        String validSummary =
+                pluralize(parsed.ensembles().size(), "valid ensemble") + " in " + pluralize(files, "file");
         return parsed.violations().isEmpty()
-                ? valid + ", no violations"
-                : valid + ", " + counted(parsed.violations().size(), "violation") + " in "
-                        + counted(parsed.invalidPaths().size(), "file");
+                ? validSummary + ", no violations"
+                : validSummary + ", " + pluralize(parsed.violations().size(), "violation") + " in "
+                        + pluralize(parsed.invalidPaths().size(), "file");
     }
 
-    private static String counted(int count, String noun) {
+    private static String pluralize(int count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

@@ -47,14 +47,14 @@ public final class PemText {
     /** Reads the first private key, which must be unencrypted PKCS #8, PKCS #1 or SEC 1. */
     public static PrivateKey privateKey(byte[] pem) throws UnusableCertificateException {
         try (PEMParser parser = new PEMParser(new StringReader(new String(pem, StandardCharsets.ISO_8859_1)))) {
-            for (Object found = parser.readObject(); found != null; found = parser.readObject()) {
-                if (found instanceof PEMEncryptedKeyPair || found instanceof PKCS8EncryptedPrivateKeyInfo) {
+            for (Object pemObject = parser.readObject(); pemObject != null; pemObject = parser.readObject()) {
+                if (pemObject instanceof PEMEncryptedKeyPair || pemObject instanceof PKCS8EncryptedPrivateKeyInfo) {
                     throw new UnusableCertificateException("is encrypted, which is not supported");
                 }
-                if (found instanceof PEMKeyPair pair) {
+                if (pemObject instanceof PEMKeyPair pair) {
                     return new JcaPEMKeyConverter().getKeyPair(pair).getPrivate();
                 }
-                if (found instanceof PrivateKeyInfo info) {
+                if (pemObject instanceof PrivateKeyInfo info) {
                     return new JcaPEMKeyConverter().getPrivateKey(info);
                 }
             }
@@ -70,19 +70,19 @@ public final class PemText {
      */
     public static boolean match(X509Certificate certificate, PrivateKey key) {
         try {
-            Signature signature = Signature.getInstance(algorithm(key));
+            Signature signature = Signature.getInstance(signatureAlgorithm(key));
             signature.initSign(key);
             signature.update(PROBE);
-            byte[] signed = signature.sign();
+            byte[] signatureBytes = signature.sign();
             signature.initVerify(certificate.getPublicKey());
             signature.update(PROBE);
-            return signature.verify(signed);
+            return signature.verify(signatureBytes);
         } catch (GeneralSecurityException e) {
             return false;
         }
     }
 
-    private static String algorithm(PrivateKey key) {
+    private static String signatureAlgorithm(PrivateKey key) {
         return switch (key.getAlgorithm()) {
             case "EC", "ECDSA" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
@@ -92,7 +92,7 @@ public final class PemText {
 
     /** Encodes a private key as PKCS #8, the only format that ZooKeeper reads. */
     static String of(PrivateKey key) {
-        return block("PRIVATE KEY", key.getEncoded());
+        return encodeBlock("PRIVATE KEY", key.getEncoded());
     }
 
     /** Encodes certificates, in order. */
@@ -100,7 +100,7 @@ public final class PemText {
         StringBuilder text = new StringBuilder();
         for (X509Certificate certificate : certificates) {
             try {
-                text.append(block("CERTIFICATE", certificate.getEncoded()));
+                text.append(encodeBlock("CERTIFICATE", certificate.getEncoded()));
             } catch (CertificateEncodingException e) {
                 throw new IllegalArgumentException("a certificate that was read cannot be written", e);
             }
@@ -108,7 +108,7 @@ public final class PemText {
         return text.toString();
     }
 
-    private static String block(String type, byte[] content) {
+    private static String encodeBlock(String type, byte[] content) {
         String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
         return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";
     }

@@ -110,11 +110,11 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
 
     /** Whether servers with the other certificate trust this certificate, both as a TLS server and as a TLS client. */
     public boolean isAcceptedBy(ServerCertificate other) {
-        X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
+        X509Certificate[] presentedChain = chain.toArray(X509Certificate[]::new);
         try {
             X509TrustManager manager = trustManager(other.authorities);
-            manager.checkServerTrusted(presented, "UNKNOWN");
-            manager.checkClientTrusted(presented, "UNKNOWN");
+            manager.checkServerTrusted(presentedChain, "UNKNOWN");
+            manager.checkClientTrusted(presentedChain, "UNKNOWN");
             return true;
         } catch (CertificateException e) {
             return false;

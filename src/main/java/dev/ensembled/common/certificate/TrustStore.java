@@ -16,20 +16,20 @@ public final class TrustStore {
 
     private TrustStore() {}
 
-    static KeyStore of(Collection<X509Certificate> trusted) throws GeneralSecurityException, IOException {
+    static KeyStore of(Collection<X509Certificate> certificates) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        for (X509Certificate certificate : trusted) {
+        for (X509Certificate certificate : certificates) {
             store.setCertificateEntry("accepted-" + store.size(), certificate);
         }
         return store;
     }
 
     /** Returns the content of a JKS file without a password. */
-    public static byte[] file(Collection<X509Certificate> trusted) {
+    public static byte[] file(Collection<X509Certificate> certificates) {
         try {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            of(trusted).store(content, NO_PASSWORD);
+            of(certificates).store(content, NO_PASSWORD);
             return content.toByteArray();
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("every Java runtime writes such a key store", e);

@@ -41,10 +41,10 @@ final class ClientCertificate {
             return Optional.empty();
         }
         if (certificate.isEmpty() || key.isEmpty()) {
-            MountedFile absent = certificate.isEmpty() ? certificateFile : keyFile;
-            MountedFile present = certificate.isEmpty() ? keyFile : certificateFile;
-            throw absent.failed(
-                    "does not exist, but " + present.path() + " does",
+            MountedFile missingFile = certificate.isEmpty() ? certificateFile : keyFile;
+            MountedFile existingFile = certificate.isEmpty() ? keyFile : certificateFile;
+            throw missingFile.failed(
+                    "does not exist, but " + existingFile.path() + " does",
                     "Mount both files, or neither of them: a client certificate requires its key.",
                     null);
         }
@@ -64,7 +64,7 @@ final class ClientCertificate {
         X509Certificate[] chain = chain();
         PrivateKey privateKey = privateKey();
         if (!PemText.match(chain[0], privateKey)) {
-            throw unusable(keyFile, "is not the key of the certificate in " + certificateFile.path(), null);
+            throw invalidFileException(keyFile, "is not the key of the certificate in " + certificateFile.path(), null);
         }
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -78,7 +78,7 @@ final class ClientCertificate {
         try {
             return PemText.certificates(certificate).toArray(X509Certificate[]::new);
         } catch (UnusableCertificateException e) {
-            throw unusable(certificateFile, e.getMessage(), e);
+            throw invalidFileException(certificateFile, e.getMessage(), e);
         }
     }
 
@@ -86,11 +86,11 @@ final class ClientCertificate {
         try {
             return PemText.privateKey(key);
         } catch (UnusableCertificateException e) {
-            throw unusable(keyFile, e.getMessage(), e);
+            throw invalidFileException(keyFile, e.getMessage(), e);
         }
     }
 
-    private static ExplainedException unusable(MountedFile file, String problem, Exception cause) {
+    private static ExplainedException invalidFileException(MountedFile file, String problem, Exception cause) {
         return file.failed(
                 problem, "Mount a certificate and its private key without a passphrase, both in PEM format.", cause);
     }

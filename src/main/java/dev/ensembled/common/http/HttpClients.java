@@ -42,7 +42,7 @@ public final class HttpClients {
 
     /** Rereads the files, and returns the client and credentials for the next fetch. */
     public HttpAccess current() throws ExplainedException {
-        return new HttpAccess(client(readClientCertificate()), ProxyCredentials.read(files));
+        return new HttpAccess(getOrCreateClient(readClientCertificate()), ProxyCredentials.read(files));
     }
 
     private Optional<ClientCertificate> readClientCertificate() throws ExplainedException {
@@ -54,7 +54,7 @@ public final class HttpClients {
                 : Optional.empty();
     }
 
-    private HttpClient client(Optional<ClientCertificate> clientCertificate) throws ExplainedException {
+    private HttpClient getOrCreateClient(Optional<ClientCertificate> clientCertificate) throws ExplainedException {
         try {
             byte[] caPem = caFile.isPresent()
                     ? new MountedFile("CA certificate", caFile.get()).content().orElse(NONE)
@@ -103,8 +103,8 @@ public final class HttpClients {
         if (store.size() == 0) {
             throw new IOException("it contains no certificate");
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        return trust.getTrustManagers();
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
     }
 }

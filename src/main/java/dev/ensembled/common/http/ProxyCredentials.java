@@ -28,15 +28,15 @@ record ProxyCredentials(String header) {
 
     /** Reads both files; empty if neither exists. */
     static Optional<ProxyCredentials> read(HttpFiles files) throws ExplainedException {
-        Optional<String> user = text("proxy user name", files.proxyUsername());
-        Optional<String> password = text("proxy password", files.proxyPassword());
+        Optional<String> user = readText("proxy user name", files.proxyUsername());
+        Optional<String> password = readText("proxy password", files.proxyPassword());
         if (user.isEmpty() && password.isEmpty()) {
             return Optional.empty();
         }
         if (user.isEmpty() || password.isEmpty()) {
-            Path absent = (user.isEmpty() ? files.proxyUsername() : files.proxyPassword()).orElseThrow();
+            Path missingFile = (user.isEmpty() ? files.proxyUsername() : files.proxyPassword()).orElseThrow();
             throw new ExplainedException(
-                    "The credentials for the proxy are incomplete: " + absent + " does not exist",
+                    "The credentials for the proxy are incomplete: " + missingFile + " does not exist",
                     "Mount both files, proxy-username and proxy-password, or neither of them.");
         }
         Redaction.learn(user.get(), password.get());
@@ -45,8 +45,8 @@ record ProxyCredentials(String header) {
                 "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8))));
     }
 
-    private static Optional<String> text(String what, Optional<Path> file) throws ExplainedException {
-        return file.isPresent() ? new MountedFile(what, file.get()).text() : Optional.empty();
+    private static Optional<String> readText(String description, Optional<Path> file) throws ExplainedException {
+        return file.isPresent() ? new MountedFile(description, file.get()).text() : Optional.empty();
     }
 
     @Override

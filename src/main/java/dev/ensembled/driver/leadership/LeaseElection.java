@@ -33,9 +33,9 @@ public final class LeaseElection implements Fence {
     private final LeaseStore store;
     private final String identity;
     private final LeaseTimes times;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     private final Clock clock;
-    private Optional<ObservedLease> observed = Optional.empty();
+    private Optional<ObservedLease> observedLease = Optional.empty();
     private Duration peakLatency = Duration.ZERO;
     private volatile Optional<Term> term = Optional.empty();
     private volatile Optional<String> leader = Optional.empty();
@@ -60,13 +60,13 @@ public final class LeaseElection implements Fence {
      *
      * @param identity this replica's identity, which a different process may reuse only after this one has certainly
      *     exited
-     * @param nanos the monotonic clock
+     * @param nanoClock the monotonic clock
      */
-    public LeaseElection(LeaseStore store, String identity, LeaseTimes times, LongSupplier nanos, Clock clock) {
+    public LeaseElection(LeaseStore store, String identity, LeaseTimes times, LongSupplier nanoClock, Clock clock) {
         this.store = store;
         this.identity = identity;
         this.times = times;
-        this.nanos = nanos;
+        this.nanoClock = nanoClock;
         this.clock = clock;
     }
 
@@ -81,66 +81,68 @@ public final class LeaseElection implements Fence {
         if (lost || stopped) {
             return Optional.empty();
         }
-        long startNanos = nanos.getAsLong();
+        long startNanos = nanoClock.getAsLong();
         LeaseRecord record = store.read();
         recordLatency(startNanos);
-        Optional<LeaseRecord> read = Optional.of(record);
+        Optional<LeaseRecord> storedLease = Optional.of(record);
         leader = record.holder();
-        LeaseTimes next = times.withLatency(peakLatency);
+        LeaseTimes adjustedTimes = times.withLatency(peakLatency);
         if (term.isPresent()) {
-            boolean ours = record.isHeldBy(identity)
+            boolean isHolder = record.isHeldBy(identity)
                     && record.transitions() == term.get().transitions();
-            lost = !ours;
-            return ours
-                    ? write(record.renewedAt(clock.instant(), next.duration()), next)
-                            .or(() -> read)
-                    : read;
+            lost = !isHolder;
+            return isHolder
+                    ? write(record.renewedAt(clock.instant(), adjustedTimes.duration()), adjustedTimes)
+                            .or(() -> storedLease)
+                    : storedLease;
         }
         return isFree(record) && ready
-                ? write(record.acquiredBy(identity, next.duration(), clock.instant()), next)
-                        .or(() -> read)
-                : read;
+                ? write(record.acquiredBy(identity, adjustedTimes.duration(), clock.instant()), adjustedTimes)
+                        .or(() -> storedLease)
+                : storedLease;
     }
 
     private boolean isFree(LeaseRecord record) {
         // A lease that was overwritten or recreated has no timestamps, and its previous holder may still be acting.
-        boolean released = record.holder().isEmpty() && (record.renewed().isPresent() || observed.isEmpty());
+        boolean released = record.holder().isEmpty() && (record.renewed().isPresent() || observedLease.isEmpty());
         if (released || record.isHeldBy(identity)) {
             return true;
         }
-        long now = nanos.getAsLong();
-        if (observed.filter(last -> last.record().sameTermAs(record)).isEmpty()) {
+        long now = nanoClock.getAsLong();
+        if (observedLease
+                .filter(observation -> observation.record().hasSameTermAs(record))
+                .isEmpty()) {
             Duration expiresAfter = record.renewed().isPresent()
                     ? record.duration()
                     : max(
                             record.duration(),
-                            observed.map(ObservedLease::expiresAfter).orElse(Duration.ZERO));
-            observed = Optional.of(new ObservedLease(record, now, max(expiresAfter, times.duration())));
+                            observedLease.map(ObservedLease::expiresAfter).orElse(Duration.ZERO));
+            observedLease = Optional.of(new ObservedLease(record, now, max(expiresAfter, times.duration())));
         }
-        return now - observed.orElseThrow().since()
-                >= observed.orElseThrow().expiresAfter().toNanos();
+        return now - observedLease.orElseThrow().since()
+                >= observedLease.orElseThrow().expiresAfter().toNanos();
     }
 
     /** The term counts from before the request, because the write may take effect at any time until the response. */
-    private Optional<LeaseRecord> write(LeaseRecord record, LeaseTimes next) throws IOException {
-        // A shorter lease may be written even if the response is lost, so obey it before sending it.
-        term = term.map(current -> current.atMost(next.renewWithin()));
-        long startNanos = nanos.getAsLong();
+    private Optional<LeaseRecord> write(LeaseRecord record, LeaseTimes adjustedTimes) throws IOException {
+        // A shorter duration may be stored even if the response is lost, so apply it before sending the request.
+        term = term.map(currentTerm -> currentTerm.atMost(adjustedTimes.renewWithin()));
+        long startNanos = nanoClock.getAsLong();
         Instant startTime = clock.instant();
-        Optional<LeaseRecord> written = store.replace(record);
+        Optional<LeaseRecord> writtenLease = store.replace(record);
         recordLatency(startNanos);
-        if (written.isPresent()) {
-            term = Optional.of(new Term(record.transitions(), startNanos, startTime, next.renewWithin()));
+        if (writtenLease.isPresent()) {
+            term = Optional.of(new Term(record.transitions(), startNanos, startTime, adjustedTimes.renewWithin()));
             leader = record.holder();
         }
-        return written;
+        return writtenLease;
     }
 
     private void recordLatency(long startNanos) {
-        Duration took = Duration.ofNanos(nanos.getAsLong() - startNanos);
+        Duration latency = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
         // A call exceeds its timeout only if this process was paused.
-        Duration bounded = took.compareTo(times.call()) < 0 ? took : times.call();
-        peakLatency = max(bounded, peakLatency.minus(peakLatency.dividedBy(DECAY_DIVISOR)));
+        Duration cappedLatency = latency.compareTo(times.call()) < 0 ? latency : times.call();
+        peakLatency = max(cappedLatency, peakLatency.minus(peakLatency.dividedBy(DECAY_DIVISOR)));
     }
 
     private static Duration max(Duration first, Duration second) {
@@ -149,18 +151,19 @@ public final class LeaseElection implements Fence {
 
     @Override
     public Optional<String> refusal() {
-        Optional<Term> current = term;
+        Optional<Term> currentTerm = term;
         if (stopped) {
             return Optional.of("this replica is stopping");
         }
-        if (current.isEmpty() || lost) {
+        if (currentTerm.isEmpty() || lost) {
             return Optional.of("this replica does not lead"
                     + leader.map(name -> "; " + name + " does").orElse(""));
         }
-        Duration monotonic = Duration.ofNanos(nanos.getAsLong() - current.get().renewedNanos());
-        Duration wall = Duration.between(current.get().renewedAt(), clock.instant());
-        Duration renewWithin = current.get().renewWithin();
-        return max(monotonic, wall).compareTo(renewWithin) < 0
+        Duration monotonicElapsed =
+                Duration.ofNanos(nanoClock.getAsLong() - currentTerm.get().renewedNanos());
+        Duration wallClockElapsed = Duration.between(currentTerm.get().renewedAt(), clock.instant());
+        Duration renewWithin = currentTerm.get().renewWithin();
+        return max(monotonicElapsed, wallClockElapsed).compareTo(renewWithin) < 0
                 ? Optional.empty()
                 : Optional.of("the lease was not renewed within "
                         + renewWithin.toSeconds() + " s; expected a renewal each "
@@ -193,12 +196,12 @@ public final class LeaseElection implements Fence {
      */
     public synchronized void release() throws IOException {
         stopped = true;
-        Optional<Term> held = term;
-        Optional<LeaseRecord> record = held.isPresent() ? Optional.of(store.read()) : Optional.empty();
-        boolean ours = record.filter(found -> found.isHeldBy(identity)
-                        && found.transitions() == held.orElseThrow().transitions())
+        Optional<Term> currentTerm = term;
+        Optional<LeaseRecord> record = currentTerm.isPresent() ? Optional.of(store.read()) : Optional.empty();
+        boolean isHolder = record.filter(lease -> lease.isHeldBy(identity)
+                        && lease.transitions() == currentTerm.orElseThrow().transitions())
                 .isPresent();
-        if (ours) {
+        if (isHolder) {
             store.replace(record.get().released(clock.instant()));
         }
     }

@@ -30,7 +30,7 @@ public final class LeaseLeadership implements Leadership {
     private boolean leadershipAnnounced;
 
     /** The hints that the lease had at the last turn. */
-    private Map<String, String> hints = Map.of();
+    private Map<String, String> lastHints = Map.of();
 
     /**
      * Creates a replica that has not joined the election yet.
@@ -48,8 +48,8 @@ public final class LeaseLeadership implements Leadership {
     }
 
     @Override
-    public void start(Listener started) {
-        listener = started;
+    public void start(Listener newListener) {
+        listener = newListener;
         LogEntry.of("this replica follows until it has the lease")
                 .with(LogKey.NAME, identity)
                 .with(LogKey.PLACE, store.place())
@@ -100,11 +100,11 @@ public final class LeaseLeadership implements Leadership {
             listener.leads();
         } else if (leadershipAnnounced) {
             record.hints().entrySet().stream()
-                    .filter(hint -> !hint.getValue().equals(hints.get(hint.getKey())))
+                    .filter(hint -> !hint.getValue().equals(lastHints.get(hint.getKey())))
                     .flatMap(hint -> Hint.of(hint.getKey()).stream())
                     .forEach(listener::hinted);
         }
-        hints = record.hints();
+        lastHints = record.hints();
     }
 
     private void report(String message) {

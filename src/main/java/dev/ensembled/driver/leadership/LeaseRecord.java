@@ -36,8 +36,11 @@ public record LeaseRecord(
         return holder.filter(identity::equals).isPresent();
     }
 
-    /** Whether the holder did nothing between the two records. A hint from a different replica does not count. */
-    boolean sameTermAs(LeaseRecord other) {
+    /**
+     * Whether the lease was neither renewed nor acquired between the two records. Hints from other replicas are
+     * ignored.
+     */
+    boolean hasSameTermAs(LeaseRecord other) {
         return holder.equals(other.holder) && renewed.equals(other.renewed) && transitions == other.transitions;
     }
 

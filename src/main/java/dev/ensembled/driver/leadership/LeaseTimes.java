@@ -14,7 +14,10 @@ import java.time.Duration;
  */
 public record LeaseTimes(Duration duration, Duration renewWithin, Duration call, Duration retry) {
 
-    /** 4 s + 10 s, plus 1 s for clock drift, gives the 15 s that Kubernetes components use. */
+    /**
+     * The default times. 4 s to renew, 10 s for a call and 1 s for clock drift add up to the 15 s that Kubernetes
+     * components use.
+     */
     public static final LeaseTimes DEFAULT = new LeaseTimes(
             Duration.ofSeconds(15), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ofSeconds(1));
 
@@ -36,8 +39,8 @@ public record LeaseTimes(Duration duration, Duration renewWithin, Duration call,
      * time does, rounded up to the whole seconds that a Lease can store.
      */
     LeaseTimes withLatency(Duration latency) {
-        Duration missing = latency.multipliedBy(4).plus(retry).minus(renewWithin);
-        long seconds = Math.max(0, missing.plusSeconds(1).minusNanos(1).toSeconds());
+        Duration shortfall = latency.multipliedBy(4).plus(retry).minus(renewWithin);
+        long seconds = Math.max(0, shortfall.plusSeconds(1).minusNanos(1).toSeconds());
         return new LeaseTimes(duration.plusSeconds(seconds), renewWithin.plusSeconds(seconds), call, retry);
     }
 }

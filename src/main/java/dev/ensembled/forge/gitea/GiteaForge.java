@@ -24,7 +24,7 @@ import java.util.Optional;
  * for statuses, {@code write:issue} for comments, and {@code read:user} to recognize its own comments.
  */
 public final class GiteaForge implements Forge {
-    private static final String PAGE = "limit=50";
+    private static final String PAGE_SIZE_QUERY = "limit=50";
 
     private final ForgeClient client;
     private final String repository;
@@ -38,7 +38,7 @@ public final class GiteaForge implements Forge {
     public GiteaForge(ForgeClient client, String repository) {
         this.client = client;
         this.repository = "repos/" + repository + "/";
-        this.comments = new IssueComments(client, this.repository, PAGE, CommentAuthor.user(client));
+        this.comments = new IssueComments(client, this.repository, PAGE_SIZE_QUERY, CommentAuthor.user(client));
     }
 
     /** Returns the headers for each request. */
@@ -48,14 +48,14 @@ public final class GiteaForge implements Forge {
 
     @Override
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
-        // Versions without this parameter list the pull requests for all branches.
+        // Versions that do not support this parameter list the pull requests for all branches.
         String query = "base_branch=" + URLEncoder.encode(branch, StandardCharsets.UTF_8);
-        String path = repository + "pulls?state=open&sort=recentupdate&" + query + "&" + PAGE;
+        String path = repository + "pulls?state=open&sort=recentupdate&" + query + "&" + PAGE_SIZE_QUERY;
         return client.list(
                 path,
                 MAX_PULL_REQUESTS,
                 item -> item.path("base").path("ref").asText().equals(branch)
-                        ? Optional.of(pullRequest(item))
+                        ? Optional.of(toPullRequest(item))
                         : Optional.empty());
     }
 
@@ -63,7 +63,7 @@ public final class GiteaForge implements Forge {
      * Anyone with read access can push to {@code refs/for/main} to create a pull request without a branch (AGit). Its
      * head has this repository's id, and the pull request's own ref instead of a branch.
      */
-    private static PullRequest pullRequest(JsonNode json) throws ForgeFailedException {
+    private static PullRequest toPullRequest(JsonNode json) throws ForgeFailedException {
         JsonNode head = json.path("head");
         boolean sameRepository = head.path("repo_id").asLong()
                 == json.path("base").path("repo_id").asLong();
@@ -74,12 +74,12 @@ public final class GiteaForge implements Forge {
 
     @Override
     public List<ChangedFile> changedFiles(PullRequest pullRequest) throws ForgeFailedException {
-        List<JsonNode> files =
-                client.list(repository + "pulls/" + pullRequest.number() + "/files?" + PAGE, MAX_CHANGED_FILES + 1);
-        return ChangedFile.bounded(files.stream().map(GiteaForge::changedFile).toList());
+        List<JsonNode> files = client.list(
+                repository + "pulls/" + pullRequest.number() + "/files?" + PAGE_SIZE_QUERY, MAX_CHANGED_FILES + 1);
+        return ChangedFile.bounded(files.stream().map(GiteaForge::toChangedFile).toList());
     }
 
-    private static ChangedFile changedFile(JsonNode json) {
+    private static ChangedFile toChangedFile(JsonNode json) {
         return new ChangedFile(
                 json.path("filename").asText(),
                 json.path("status").asText().equals("deleted"),
@@ -100,12 +100,12 @@ public final class GiteaForge implements Forge {
                 JsonNodeFactory.instance
                         .objectNode()
                         .put("context", status.context())
-                        .put("state", state(status.state()))
+                        .put("state", toApiState(status.state()))
                         .put("description", status.description()));
     }
 
-    private static String state(CommitStatus.State state) {
-        // Gitea's state for neither success nor failure.
+    private static String toApiState(CommitStatus.State state) {
+        // Gitea uses "warning" for a result that is neither a success nor a failure.
         return state == CommitStatus.State.CANCELED ? "warning" : state.name().toLowerCase(Locale.ROOT);
     }
 }

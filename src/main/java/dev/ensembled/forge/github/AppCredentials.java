@@ -41,7 +41,7 @@ public final class AppCredentials implements RequestHeaders {
     private final HttpClients clients;
     private final Clock clock;
     private final ForgeClient client;
-    private Optional<Token> cached = Optional.empty();
+    private Optional<Token> cachedToken = Optional.empty();
     private long appId;
 
     /**
@@ -64,7 +64,7 @@ public final class AppCredentials implements RequestHeaders {
         this.api = api;
         this.clients = clients;
         this.clock = clock;
-        this.client = new ForgeClient(api, () -> GitHubForge.headers(jwt()), clients);
+        this.client = new ForgeClient(api, () -> GitHubForge.headers(createJwt()), clients);
     }
 
     private record Token(String value, Instant expires) {}
@@ -77,17 +77,18 @@ public final class AppCredentials implements RequestHeaders {
     /** Returns a currently valid token. Git sends it as the password of the user {@code x-access-token}. */
     public String token() throws ForgeFailedException {
         Instant now = clock.instant();
-        if (cached.filter(token -> token.expires().minus(EXPIRY_MARGIN).isAfter(now))
+        if (cachedToken
+                .filter(token -> token.expires().minus(EXPIRY_MARGIN).isAfter(now))
                 .isEmpty()) {
-            cached = Optional.of(obtainToken());
+            cachedToken = Optional.of(obtainToken());
         }
-        return cached.get().value();
+        return cachedToken.get().value();
     }
 
     @Override
     public boolean renew() {
-        boolean hadToken = cached.isPresent();
-        cached = Optional.empty();
+        boolean hadToken = cachedToken.isPresent();
+        cachedToken = Optional.empty();
         return hadToken;
     }
 
@@ -100,7 +101,7 @@ public final class AppCredentials implements RequestHeaders {
     }
 
     private Token obtainToken() throws ForgeFailedException {
-        String path = "app/installations/" + installation() + "/access_tokens";
+        String path = "app/installations/" + findInstallationId() + "/access_tokens";
         JsonNode response = sendAsApp(() -> requestToken(path));
         String token = response.path("token").asText();
         Redaction.learn("x-access-token", token);
@@ -112,33 +113,33 @@ public final class AppCredentials implements RequestHeaders {
                 return new Token(token, expires);
             }
         } catch (DateTimeParseException e) {
-            throw noToken(e);
+            throw missingTokenError(e);
         }
-        throw noToken(null);
+        throw missingTokenError(null);
     }
 
     /** Requests a token. For a renamed repository, GitHub accepts only its id here, not its old name. */
     private JsonNode requestToken(String path) throws ForgeFailedException {
         String name = repository.substring(repository.lastIndexOf('/') + 1);
         try {
-            return client.send("POST", path, restriction(permissions, restricted -> restricted
+            return client.send("POST", path, buildTokenRequest(permissions, requestBody -> requestBody
                     .putArray("repositories")
                     .add(name)));
         } catch (ForgeFailedException e) {
-            long repositoryId = e.kind() == Kind.REQUEST ? repositoryId(path) : 0;
+            long repositoryId = e.kind() == Kind.REQUEST ? lookUpRepositoryId(path) : 0;
             if (repositoryId == 0) {
                 throw e;
             }
-            return client.send("POST", path, restriction(permissions, restricted -> restricted
+            return client.send("POST", path, buildTokenRequest(permissions, requestBody -> requestBody
                     .putArray("repository_ids")
                     .add(repositoryId)));
         }
     }
 
     /** Looks up the repository's id with a metadata-only token; returns 0 if that fails. */
-    private long repositoryId(String path) {
+    private long lookUpRepositoryId(String path) {
         try {
-            String token = client.send("POST", path, restriction(Map.of("metadata", "read"), all -> {}))
+            String token = client.send("POST", path, buildTokenRequest(Map.of("metadata", "read"), requestBody -> {}))
                     .path("token")
                     .asText();
             Redaction.learn("x-access-token", token);
@@ -151,7 +152,7 @@ public final class AppCredentials implements RequestHeaders {
         }
     }
 
-    private static ForgeFailedException noToken(Exception cause) {
+    private static ForgeFailedException missingTokenError(Exception cause) {
         return new ForgeFailedException(
                 Kind.TRANSIENT,
                 "The Git provider answered the request for a token of the GitHub App without a token or its time of expiry",
@@ -160,28 +161,28 @@ public final class AppCredentials implements RequestHeaders {
                 cause);
     }
 
-    private static JsonNode restriction(Map<String, String> permissions, Consumer<ObjectNode> repositories) {
+    private static JsonNode buildTokenRequest(Map<String, String> permissions, Consumer<ObjectNode> repositories) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         repositories.accept(body);
-        ObjectNode allowed = body.putObject("permissions");
-        permissions.forEach(allowed::put);
+        ObjectNode permissionsNode = body.putObject("permissions");
+        permissions.forEach(permissionsNode::put);
         return body;
     }
 
-    private String installation() throws ForgeFailedException {
-        Optional<String> configured = read(files::installationId);
-        return configured.isPresent()
-                ? configured.get()
+    private String findInstallationId() throws ForgeFailedException {
+        Optional<String> configuredId = read(files::installationId);
+        return configuredId.isPresent()
+                ? configuredId.get()
                 : sendAsApp(() -> client.get("repos/" + repository + "/installation"))
                         .path("id")
                         .asText();
     }
 
-    private String jwt() throws ForgeFailedException {
+    private String createJwt() throws ForgeFailedException {
         try {
             return AppJwt.of(files.appId(), files.privateKey(), clock.instant());
         } catch (ExplainedException e) {
-            throw unreadable(e);
+            throw unreadableFileError(e);
         } catch (GeneralSecurityException e) {
             throw new ForgeFailedException(
                     Kind.CREDENTIALS,
@@ -200,15 +201,15 @@ public final class AppCredentials implements RequestHeaders {
         T read() throws ExplainedException;
     }
 
-    private static <T> T read(Reading<T> reading) throws ForgeFailedException {
+    private static <T> T read(Reading<T> reader) throws ForgeFailedException {
         try {
-            return reading.read();
+            return reader.read();
         } catch (ExplainedException e) {
-            throw unreadable(e);
+            throw unreadableFileError(e);
         }
     }
 
-    private static ForgeFailedException unreadable(ExplainedException e) {
+    private static ForgeFailedException unreadableFileError(ExplainedException e) {
         return new ForgeFailedException(Kind.CREDENTIALS, e.getMessage(), e.toDo(), Optional.empty(), e);
     }
 

@@ -32,7 +32,7 @@ public record AppFiles(Path directory) {
     /** The id or client id of the App. */
     String appId() throws ExplainedException {
         MountedFile file = file("id of the GitHub App", APP_ID);
-        String text = required(file);
+        String text = readRequired(file);
         if (!text.matches("[A-Za-z0-9.]{1,100}")) {
             throw file.failed(
                     "is not the id of an App",
@@ -58,20 +58,20 @@ public record AppFiles(Path directory) {
     /** Reads the key in PKCS#1 format, as issued by GitHub, or in PKCS#8 format. */
     PrivateKey privateKey() throws ExplainedException {
         MountedFile file = file("private key of the GitHub App", PRIVATE_KEY);
-        String pem = required(file);
+        String pem = readRequired(file);
         Redaction.learn("key", pem);
         try (PEMParser parser = new PEMParser(new StringReader(pem))) {
-            PrivateKey key = key(parser.readObject());
+            PrivateKey key = toPrivateKey(parser.readObject());
             if (key instanceof RSAKey) {
                 return key;
             }
         } catch (IOException | RuntimeException e) {
-            throw unusable(file, e);
+            throw invalidKeyError(file, e);
         }
-        throw unusable(file, null);
+        throw invalidKeyError(file, null);
     }
 
-    private static String required(MountedFile file) throws ExplainedException {
+    private static String readRequired(MountedFile file) throws ExplainedException {
         return file.text()
                 .orElseThrow(() -> file.failed(
                         "does not exist",
@@ -79,15 +79,15 @@ public record AppFiles(Path directory) {
                         null));
     }
 
-    private static PrivateKey key(Object found) throws IOException {
+    private static PrivateKey toPrivateKey(Object pemObject) throws IOException {
         JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-        if (found instanceof PEMKeyPair pair) {
+        if (pemObject instanceof PEMKeyPair pair) {
             return converter.getPrivateKey(pair.getPrivateKeyInfo());
         }
-        return found instanceof PrivateKeyInfo info ? converter.getPrivateKey(info) : null;
+        return pemObject instanceof PrivateKeyInfo info ? converter.getPrivateKey(info) : null;
     }
 
-    private static ExplainedException unusable(MountedFile file, Exception cause) {
+    private static ExplainedException invalidKeyError(MountedFile file, Exception cause) {
         return file.failed(
                 "is not an RSA private key in PEM without a passphrase",
                 "Generate a private key in the settings of the App, and mount the file as it is.",

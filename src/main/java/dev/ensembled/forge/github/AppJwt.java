@@ -15,10 +15,10 @@ import java.util.Base64;
  * parsing, this does not justify a library.
  */
 final class AppJwt {
-    /** GitHub's clock may be behind. */
+    /** Allows for GitHub's clock being behind the local clock. */
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
 
-    /** GitHub accepts at most ten minutes, by its own clock. */
+    /** GitHub accepts a lifetime of at most ten minutes, measured by its own clock. */
     private static final Duration LIFETIME = Duration.ofMinutes(8);
 
     private AppJwt() {}
@@ -40,11 +40,11 @@ final class AppJwt {
                 .put("exp", now.plus(LIFETIME).getEpochSecond())
                 .put("iss", issuer)
                 .toString();
-        String signed = base64(header) + "." + base64(claims);
+        String signingInput = base64(header) + "." + base64(claims);
         Signature signature = Signature.getInstance("SHA256withRSA");
         signature.initSign(key);
-        signature.update(signed.getBytes(StandardCharsets.US_ASCII));
-        String token = signed + "." + base64(signature.sign());
+        signature.update(signingInput.getBytes(StandardCharsets.US_ASCII));
+        String token = signingInput + "." + base64(signature.sign());
         Redaction.learn("jwt", token);
         return token;
     }

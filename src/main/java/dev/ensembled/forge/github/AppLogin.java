@@ -35,14 +35,17 @@ public final class AppLogin implements ObtainedCredentials {
                         new AppFiles(directory),
                         repository.api(),
                         repository.name(),
-                        new HttpClients(Optional.of(directory.resolve("ca.crt")), files(url, repository, directory)),
+                        new HttpClients(
+                                Optional.of(directory.resolve("ca.crt")), httpFilesFor(url, repository, directory)),
                         Clock.systemUTC()));
     }
 
     /** The client certificate is only for the configured server, and the API of github.com is on a different host. */
-    private static HttpFiles files(RemoteUrl url, GitHubRepository repository, Path directory) {
-        HttpFiles all = HttpFiles.in(directory);
-        return url.host().equalsIgnoreCase(repository.api().getHost()) ? all : all.withoutClientCertificate();
+    private static HttpFiles httpFilesFor(RemoteUrl url, GitHubRepository repository, Path directory) {
+        HttpFiles httpFiles = HttpFiles.in(directory);
+        return url.host().equalsIgnoreCase(repository.api().getHost())
+                ? httpFiles
+                : httpFiles.withoutClientCertificate();
     }
 
     @Override

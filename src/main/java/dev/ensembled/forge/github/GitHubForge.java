@@ -32,7 +32,7 @@ import org.jboss.logging.Logger;
  */
 public final class GitHubForge implements Forge {
     private static final Logger LOG = Logger.getLogger(GitHubForge.class);
-    private static final String PAGE = "per_page=100";
+    private static final String PAGE_SIZE_QUERY = "per_page=100";
 
     private final ForgeClient client;
     private final String repository;
@@ -41,7 +41,7 @@ public final class GitHubForge implements Forge {
     private GitHubForge(ForgeClient client, String repository, CommentAuthor author) {
         this.client = client;
         this.repository = "repos/" + repository + "/";
-        this.comments = new IssueComments(client, this.repository, PAGE, author);
+        this.comments = new IssueComments(client, this.repository, PAGE_SIZE_QUERY, author);
     }
 
     /**
@@ -69,8 +69,8 @@ public final class GitHubForge implements Forge {
      * App.
      */
     private static boolean isWrittenBy(AppCredentials app, JsonNode comment) throws ForgeFailedException {
-        JsonNode viaApp = comment.path("performed_via_github_app").path("id");
-        return comment.path("user").path("type").asText().equals("Bot") && viaApp.asLong() == app.appId();
+        JsonNode commentAppId = comment.path("performed_via_github_app").path("id");
+        return comment.path("user").path("type").asText().equals("Bot") && commentAppId.asLong() == app.appId();
     }
 
     /** Returns the request headers for a user's token. */
@@ -91,8 +91,8 @@ public final class GitHubForge implements Forge {
     @Override
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
         String base = URLEncoder.encode(branch, StandardCharsets.UTF_8);
-        String path = repository + "pulls?state=open&base=" + base + "&sort=updated&direction=desc&" + PAGE;
-        return client.list(path, MAX_PULL_REQUESTS, item -> Optional.of(pullRequest(item)));
+        String path = repository + "pulls?state=open&base=" + base + "&sort=updated&direction=desc&" + PAGE_SIZE_QUERY;
+        return client.list(path, MAX_PULL_REQUESTS, item -> Optional.of(toPullRequest(item)));
     }
 
     /**
@@ -120,7 +120,7 @@ public final class GitHubForge implements Forge {
         }
     }
 
-    private static PullRequest pullRequest(JsonNode json) throws ForgeFailedException {
+    private static PullRequest toPullRequest(JsonNode json) throws ForgeFailedException {
         JsonNode head = json.path("head");
         // The repository is null if the fork was deleted, which yields the id 0.
         long headRepository = head.path("repo").path("id").asLong();
@@ -134,8 +134,8 @@ public final class GitHubForge implements Forge {
 
     @Override
     public List<ChangedFile> changedFiles(PullRequest pullRequest) throws ForgeFailedException {
-        List<JsonNode> files =
-                client.list(repository + "pulls/" + pullRequest.number() + "/files?" + PAGE, MAX_CHANGED_FILES + 1);
+        List<JsonNode> files = client.list(
+                repository + "pulls/" + pullRequest.number() + "/files?" + PAGE_SIZE_QUERY, MAX_CHANGED_FILES + 1);
         if (files.size() >= MAX_CHANGED_FILES) {
             throw new ForgeFailedException(
                     Kind.REQUEST,
@@ -143,10 +143,10 @@ public final class GitHubForge implements Forge {
                             + " files or more; GitHub lists no more than that, so the list may be incomplete",
                     "Split it into several pull requests, or use \"ensembled plan\" in a clone.");
         }
-        return files.stream().map(GitHubForge::changedFile).toList();
+        return files.stream().map(GitHubForge::toChangedFile).toList();
     }
 
-    private static ChangedFile changedFile(JsonNode json) {
+    private static ChangedFile toChangedFile(JsonNode json) {
         String status = json.path("status").asText();
         return new ChangedFile(
                 json.path("filename").asText(),
@@ -170,12 +170,12 @@ public final class GitHubForge implements Forge {
                 JsonNodeFactory.instance
                         .objectNode()
                         .put("context", status.context())
-                        .put("state", state(status.state()))
+                        .put("state", toApiState(status.state()))
                         .put("description", status.description()));
     }
 
-    private static String state(CommitStatus.State state) {
-        // GitHub's state for a status without a result.
+    private static String toApiState(CommitStatus.State state) {
+        // GitHub uses "error" for a status without a result.
         return state == CommitStatus.State.CANCELED ? "error" : state.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -28,11 +28,11 @@ import java.util.regex.Pattern;
  * setting the same state again.
  */
 public final class GitLabForge implements Forge {
-    private static final String PAGE = "per_page=100";
+    private static final String PAGE_SIZE_QUERY = "per_page=100";
     private static final int MAX_COMMENTS = 2_000;
 
     /** GitLab executes quick actions such as {@code /merge} at the start of a line. */
-    private static final Pattern COMMAND = Pattern.compile("(?m)^(\\s*)/");
+    private static final Pattern QUICK_ACTION = Pattern.compile("(?m)^(\\s*)/");
 
     private final ForgeClient client;
     private String project;
@@ -44,7 +44,7 @@ public final class GitLabForge implements Forge {
      */
     public GitLabForge(ForgeClient client, String repository) {
         this.client = client;
-        this.project = "projects/" + encoded(repository) + "/";
+        this.project = "projects/" + encode(repository) + "/";
     }
 
     /** Returns the headers for each request. */
@@ -53,40 +53,42 @@ public final class GitLabForge implements Forge {
     }
 
     /** Encodes text as a single path segment, with %2F for a slash. */
-    private static String encoded(String text) {
+    private static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     @Override
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
-        String path = project + "merge_requests?state=opened&target_branch=" + encoded(branch)
-                + "&order_by=updated_at&sort=desc&" + PAGE;
+        String path = project + "merge_requests?state=opened&target_branch=" + encode(branch)
+                + "&order_by=updated_at&sort=desc&" + PAGE_SIZE_QUERY;
         // A merge request whose source branch was deleted has no commit.
         return client.list(
                 path,
                 MAX_PULL_REQUESTS,
-                item -> item.path("sha").isTextual() ? Optional.of(mergeRequest(item)) : Optional.empty());
+                item -> item.path("sha").isTextual() ? Optional.of(toPullRequest(item)) : Optional.empty());
     }
 
-    private static PullRequest mergeRequest(JsonNode json) throws ForgeFailedException {
-        boolean own = json.path("source_project_id").asLong()
+    private static PullRequest toPullRequest(JsonNode json) throws ForgeFailedException {
+        boolean sameProject = json.path("source_project_id").asLong()
                 == json.path("target_project_id").asLong();
         return PullRequest.of(
                 json.path("iid").asInt(),
                 json.path("sha").asText(),
-                own ? Optional.of(json.path("source_branch").asText()) : Optional.empty());
+                sameProject ? Optional.of(json.path("source_branch").asText()) : Optional.empty());
     }
 
     @Override
     public List<ChangedFile> changedFiles(PullRequest pullRequest) throws ForgeFailedException {
         requireComplete(pullRequest);
-        List<JsonNode> files = client.list(path(pullRequest) + "/diffs?" + PAGE, MAX_CHANGED_FILES + 1);
-        return ChangedFile.bounded(files.stream().map(GitLabForge::changedFile).toList());
+        List<JsonNode> files =
+                client.list(mergeRequestPath(pullRequest) + "/diffs?" + PAGE_SIZE_QUERY, MAX_CHANGED_FILES + 1);
+        return ChangedFile.bounded(
+                files.stream().map(GitLabForge::toChangedFile).toList());
     }
 
     /** GitLab limits the size of a diff, and silently truncates the list of files. */
     private void requireComplete(PullRequest pullRequest) throws ForgeFailedException {
-        JsonNode request = client.get(path(pullRequest));
+        JsonNode request = client.get(mergeRequestPath(pullRequest));
         JsonNode count = request.path("changes_count");
         // A merge request without changes never gets a count.
         boolean computed = request.at("/diff_refs/head_sha").isTextual();
@@ -105,7 +107,7 @@ public final class GitLabForge implements Forge {
         }
     }
 
-    private static ChangedFile changedFile(JsonNode json) {
+    private static ChangedFile toChangedFile(JsonNode json) {
         boolean renamed = json.path("renamed_file").asBoolean();
         return new ChangedFile(
                 json.path("new_path").asText(),
@@ -117,21 +119,22 @@ public final class GitLabForge implements Forge {
     public void comment(PullRequest pullRequest, String marker, String body, boolean create)
             throws ForgeFailedException {
         String notes = "merge_requests/" + pullRequest.number() + "/notes";
-        Optional<JsonNode> own =
-                findOwn(client.list(project + notes + "?sort=asc&order_by=created_at&" + PAGE, MAX_COMMENTS), marker);
-        String text = COMMAND.matcher(body).replaceAll("$1\\\\/");
+        Optional<JsonNode> existingComment = findOwnComment(
+                client.list(project + notes + "?sort=asc&order_by=created_at&" + PAGE_SIZE_QUERY, MAX_COMMENTS),
+                marker);
+        String text = QUICK_ACTION.matcher(body).replaceAll("$1\\\\/");
         JsonNode payload = JsonNodeFactory.instance.objectNode().put("body", text);
-        if (own.isEmpty()) {
+        if (existingComment.isEmpty()) {
             if (create) {
                 write("POST", notes, payload);
             }
-        } else if (!own.get().path("body").asText().equals(text)) {
-            write("PUT", notes + "/" + own.get().path("id").asLong(), payload);
+        } else if (!existingComment.get().path("body").asText().equals(text)) {
+            write("PUT", notes + "/" + existingComment.get().path("id").asLong(), payload);
         }
     }
 
     /** Anyone can write the marker, so the author is checked too. System notes are GitLab's own event records. */
-    private Optional<JsonNode> findOwn(List<JsonNode> notes, String marker) throws ForgeFailedException {
+    private Optional<JsonNode> findOwnComment(List<JsonNode> notes, String marker) throws ForgeFailedException {
         // Not cached, because a new project access token belongs to a different user.
         long user = client.get("user").path("id").asLong();
         return notes.stream()
@@ -148,7 +151,7 @@ public final class GitLabForge implements Forge {
      */
     @Override
     public void status(PullRequest pullRequest, CommitStatus status) throws ForgeFailedException {
-        for (JsonNode pipeline : client.get(path(pullRequest) + "/pipelines?" + PAGE)) {
+        for (JsonNode pipeline : client.get(mergeRequestPath(pullRequest) + "/pipelines?" + PAGE_SIZE_QUERY)) {
             if (pipeline.path("sha").asText().equals(pullRequest.head())) {
                 status(pullRequest.head(), "pipeline_id", pipeline.path("id").asText(), status);
                 return;
@@ -172,7 +175,7 @@ public final class GitLabForge implements Forge {
         ObjectNode payload = JsonNodeFactory.instance
                 .objectNode()
                 .put("name", status.context())
-                .put("state", state(status.state()))
+                .put("state", toApiState(status.state()))
                 .put("description", status.description());
         if (!value.isEmpty()) {
             payload.put(selector, value);
@@ -197,16 +200,16 @@ public final class GitLabForge implements Forge {
         try {
             client.send(method, project + path, body);
         } catch (ForgeFailedException e) {
-            String number = e.kind() == Kind.MISSING
+            String projectById = e.kind() == Kind.MISSING
                     ? "projects/"
                             + client.get(project.replaceFirst("/$", ""))
                                     .path("id")
                                     .asLong() + "/"
                     : project;
-            if (number.equals(project)) {
+            if (projectById.equals(project)) {
                 throw e;
             }
-            project = number;
+            project = projectById;
             client.send(method, project + path, body);
         }
     }
@@ -216,7 +219,7 @@ public final class GitLabForge implements Forge {
         return e.kind() == Kind.REQUEST && e.getMessage().contains("Cannot transition status via :enqueue");
     }
 
-    private static String state(CommitStatus.State state) {
+    private static String toApiState(CommitStatus.State state) {
         return switch (state) {
             case PENDING -> "pending";
             case SUCCESS -> "success";
@@ -225,7 +228,7 @@ public final class GitLabForge implements Forge {
         };
     }
 
-    private String path(PullRequest pullRequest) {
+    private String mergeRequestPath(PullRequest pullRequest) {
         return project + "merge_requests/" + pullRequest.number();
     }
 }

@@ -89,7 +89,7 @@ public final class ForgeClient {
      * @param limit no further page is requested once there are this many elements; the result may be longer by one page
      */
     public List<JsonNode> list(String path, int limit) throws ForgeFailedException {
-        return read(path, limit, Optional::of);
+        return readPages(path, limit, Optional::of);
     }
 
     /** Maps a list element; an empty result drops it. */
@@ -103,11 +103,11 @@ public final class ForgeClient {
      * @param limit the maximum number of elements to return
      */
     public <T> List<T> list(String path, int limit, Element<T> element) throws ForgeFailedException {
-        List<T> elements = read(path, limit, element);
+        List<T> elements = readPages(path, limit, element);
         return elements.subList(0, Math.min(limit, elements.size()));
     }
 
-    private <T> List<T> read(String path, int limit, Element<T> element) throws ForgeFailedException {
+    private <T> List<T> readPages(String path, int limit, Element<T> element) throws ForgeFailedException {
         List<T> elements = new ArrayList<>();
         Optional<URI> page = Optional.of(api.resolve(path));
         for (int pages = 0; page.isPresent() && elements.size() < limit; pages++) {
@@ -138,32 +138,32 @@ public final class ForgeClient {
     }
 
     private JsonResponse send(String method, URI target, Optional<JsonNode> body) throws ForgeFailedException {
-        String what = method + " " + target.getPath();
+        String description = method + " " + target.getPath();
         URI address = target;
-        Response response = sendAuthorized(method, address, body, what);
+        Response response = sendAuthorized(method, address, body, description);
         for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
-            Optional<URI> moved = response.moved(address, api);
-            if (moved.isEmpty()) {
+            Optional<URI> redirectTarget = response.redirectTarget(address, api);
+            if (redirectTarget.isEmpty()) {
                 break;
             }
-            address = moved.get();
-            response = sendAuthorized(method, address, body, what);
+            address = redirectTarget.get();
+            response = sendAuthorized(method, address, body, description);
         }
-        if (!response.successful()) {
-            throw Refusal.of(what, response, Refusal.message(read(response)), clock);
+        if (!response.isSuccessful()) {
+            throw Refusal.of(description, response, Refusal.message(parseErrorBody(response)), clock);
         }
-        return new JsonResponse(parse(what, response), NextPage.after(address, response.headers()));
+        return new JsonResponse(parse(description, response), NextPage.after(address, response.headers()));
     }
 
-    private Response sendAuthorized(String method, URI target, Optional<JsonNode> body, String what)
+    private Response sendAuthorized(String method, URI target, Optional<JsonNode> body, String description)
             throws ForgeFailedException {
-        Response response = exchange(request(method, target, body), what);
+        Response response = exchange(buildRequest(method, target, body), description);
         return response.status() == UNAUTHORIZED && headers.renew()
-                ? exchange(request(method, target, body), what)
+                ? exchange(buildRequest(method, target, body), description)
                 : response;
     }
 
-    private HttpRequest.Builder request(String method, URI target, Optional<JsonNode> body)
+    private HttpRequest.Builder buildRequest(String method, URI target, Optional<JsonNode> body)
             throws ForgeFailedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(target)
                 .timeout(timeout)
@@ -178,30 +178,30 @@ public final class ForgeClient {
         return request;
     }
 
-    private Response exchange(HttpRequest.Builder request, String what) throws ForgeFailedException {
-        HttpAccess access = access();
+    private Response exchange(HttpRequest.Builder request, String description) throws ForgeFailedException {
+        HttpAccess access = currentAccess();
         access.authorize(request);
-        CompletableFuture<HttpResponse<InputStream>> opened =
+        CompletableFuture<HttpResponse<InputStream>> headersFuture =
                 access.client().sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-        CompletableFuture<Response> read = opened.thenApplyAsync(Response::read);
+        CompletableFuture<Response> responseFuture = headersFuture.thenApplyAsync(Response::read);
         try {
-            return read.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return responseFuture.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw unreachable(what, "timed out after " + timeout.toSeconds() + " s", e);
+            throw unreachableError(description, "timed out after " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw unreachable(what, DisplayText.oneLine(String.valueOf(e.getCause())), e.getCause());
+            throw unreachableError(description, DisplayText.oneLine(String.valueOf(e.getCause())), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw unreachable(what, "interrupted", e);
+            throw unreachableError(description, "interrupted", e);
         } finally {
             // Do not leave a thread waiting for a body that never arrives.
-            if (!opened.cancel(true) && !opened.isCompletedExceptionally()) {
-                Response.close(opened.join());
+            if (!headersFuture.cancel(true) && !headersFuture.isCompletedExceptionally()) {
+                Response.close(headersFuture.join());
             }
         }
     }
 
-    private HttpAccess access() throws ForgeFailedException {
+    private HttpAccess currentAccess() throws ForgeFailedException {
         try {
             return clients.current();
         } catch (ExplainedException e) {
@@ -209,20 +209,20 @@ public final class ForgeClient {
         }
     }
 
-    private ForgeFailedException unreachable(String what, String reason, Throwable cause) {
+    private ForgeFailedException unreachableError(String description, String reason, Throwable cause) {
         return new ForgeFailedException(
                 Kind.TRANSIENT,
-                "Request to the Git provider failed: " + what + " at " + api + ": " + reason,
+                "Request to the Git provider failed: " + description + " at " + api + ": " + reason,
                 "Check that the Git provider is reachable from ensembled; the request is retried.",
                 Optional.empty(),
                 cause);
     }
 
-    private static JsonNode parse(String what, Response response) throws ForgeFailedException {
-        if (response.tooLarge()) {
+    private static JsonNode parse(String description, Response response) throws ForgeFailedException {
+        if (response.isTooLarge()) {
             throw new ForgeFailedException(
                     Kind.REQUEST,
-                    what + " returned more than " + Response.MAX_BYTES / (1024 * 1024) + " MiB",
+                    description + " returned more than " + Response.MAX_BYTES / (1024 * 1024) + " MiB",
                     "Check that the address points to the Git provider's API.");
         }
         try {
@@ -230,14 +230,14 @@ public final class ForgeClient {
         } catch (IOException e) {
             throw new ForgeFailedException(
                     Kind.TRANSIENT,
-                    what + " returned a response that is not JSON",
+                    description + " returned a response that is not JSON",
                     "Check that the address points to the Git provider's API.",
                     Optional.empty(),
                     e);
         }
     }
 
-    private static JsonNode read(Response errorResponse) {
+    private static JsonNode parseErrorBody(Response errorResponse) {
         try {
             return JSON.readTree(errorResponse.body());
         } catch (IOException e) {

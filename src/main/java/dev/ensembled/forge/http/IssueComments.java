@@ -12,20 +12,20 @@ public final class IssueComments {
 
     private final ForgeClient client;
     private final String repository;
-    private final String page;
+    private final String pageSizeQuery;
     private final CommentAuthor author;
 
     /**
      * Creates an instance for one repository.
      *
      * @param repository the repository's API path, with a trailing slash
-     * @param page the query that sets the page size
+     * @param pageSizeQuery the query that sets the page size
      * @param author recognizes the comments that may be updated
      */
-    public IssueComments(ForgeClient client, String repository, String page, CommentAuthor author) {
+    public IssueComments(ForgeClient client, String repository, String pageSizeQuery, CommentAuthor author) {
         this.client = client;
         this.repository = repository;
-        this.page = page;
+        this.pageSizeQuery = pageSizeQuery;
         this.author = author;
     }
 
@@ -36,22 +36,24 @@ public final class IssueComments {
      */
     public void write(int number, String marker, String body, boolean create) throws ForgeFailedException {
         String comments = repository + "issues/" + number + "/comments";
-        Optional<JsonNode> own = findOwn(client.list(comments + "?" + page, MAX_COMMENTS), marker);
+        Optional<JsonNode> existingComment =
+                findOwnComment(client.list(comments + "?" + pageSizeQuery, MAX_COMMENTS), marker);
         JsonNode payload = JsonNodeFactory.instance.objectNode().put("body", body);
-        if (own.isEmpty()) {
+        if (existingComment.isEmpty()) {
             if (create) {
                 client.send("POST", comments, payload);
             }
-        } else if (!own.get().path("body").asText().equals(body)) {
+        } else if (!existingComment.get().path("body").asText().equals(body)) {
             client.send(
                     "PATCH",
-                    repository + "issues/comments/" + own.get().path("id").asLong(),
+                    repository + "issues/comments/"
+                            + existingComment.get().path("id").asLong(),
                     payload);
         }
     }
 
     /** Anyone can write the marker, so the author is checked too. */
-    private Optional<JsonNode> findOwn(List<JsonNode> comments, String marker) throws ForgeFailedException {
+    private Optional<JsonNode> findOwnComment(List<JsonNode> comments, String marker) throws ForgeFailedException {
         for (JsonNode comment : comments) {
             if (comment.path("body").asText().contains(marker) && author.wrote(comment)) {
                 return Optional.of(comment);

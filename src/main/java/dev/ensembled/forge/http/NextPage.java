@@ -15,20 +15,20 @@ final class NextPage {
     /** Returns the URL of the next page: the same path, with the link's query. */
     static Optional<URI> after(URI page, HttpHeaders headers) {
         String path = page.toString().replaceFirst("\\?.*", "");
-        return of(headers).map(URI::getRawQuery).map(query -> URI.create(path + "?" + query));
+        return findNextLink(headers).map(URI::getRawQuery).map(query -> URI.create(path + "?" + query));
     }
 
-    private static Optional<URI> of(HttpHeaders headers) {
+    private static Optional<URI> findNextLink(HttpHeaders headers) {
         for (String header : headers.allValues("Link")) {
             Matcher link = LINK.matcher(header);
             if (link.find()) {
-                return uri(link.group(1));
+                return parseUri(link.group(1));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<URI> uri(String text) {
+    private static Optional<URI> parseUri(String text) {
         try {
             return Optional.of(URI.create(text));
         } catch (IllegalArgumentException e) {

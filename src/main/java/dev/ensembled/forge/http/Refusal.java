@@ -19,15 +19,15 @@ import java.util.stream.Stream;
 
 /** Turns an HTTP error response into a {@link ForgeFailedException}. */
 final class Refusal {
-    private static final Duration MAX_WAIT = Duration.ofHours(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
-    /** The wait that GitHub recommends when a response does not specify one. */
-    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
+    /** The retry delay that GitHub recommends when a response does not specify one. */
+    private static final Duration DEFAULT_RETRY_DELAY = Duration.ofMinutes(1);
 
     /** Matches a locked conversation, but not a blocked account. */
     private static final Pattern LOCKED = Pattern.compile("\\blocked\\b", Pattern.CASE_INSENSITIVE);
 
-    private static final int MESSAGE_CHARACTERS = 200;
+    private static final int MAX_MESSAGE_LENGTH = 200;
 
     private Refusal() {}
 
@@ -49,20 +49,21 @@ final class Refusal {
                             : error.asText());
         }
         String text = parts.stream().filter(part -> !part.isEmpty()).collect(Collectors.joining(": "));
-        return text.length() <= MESSAGE_CHARACTERS ? text : text.substring(0, MESSAGE_CHARACTERS) + "…";
+        return text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH) + "…";
     }
 
     static ForgeFailedException of(String what, Response response, String message, Clock clock) {
         String summary = "The Git provider answered " + response.status() + " to " + what
                 + (message.isEmpty() ? "" : ": " + DisplayText.oneLine(message));
-        Optional<Duration> wait = wait(response.headers(), clock).or(() -> defaultWait(response.status(), message));
+        Optional<Duration> retryDelay =
+                parseRetryDelay(response.headers(), clock).or(() -> defaultRetryDelay(response.status(), message));
         return switch (response.status()) {
             case 401 ->
                 new ForgeFailedException(
                         Kind.CREDENTIALS,
                         summary,
                         "The token is not valid or has expired: replace the file; it is read again at each request.");
-            case 403 -> wait.isPresent() ? limited(summary, wait) : forbidden(summary, message);
+            case 403 -> retryDelay.isPresent() ? rateLimitError(summary, retryDelay) : forbiddenError(summary, message);
             case 404, 410 ->
                 new ForgeFailedException(
                         response.status() == 404 ? Kind.MISSING : Kind.REQUEST,
@@ -70,8 +71,12 @@ final class Refusal {
                         "Check the name of the repository, and that the user of the token has access to it.");
             case 408, 409 ->
                 new ForgeFailedException(
-                        Kind.TRANSIENT, summary, "Another request is in progress; the request is retried.", wait, null);
-            case 429 -> limited(summary, wait);
+                        Kind.TRANSIENT,
+                        summary,
+                        "Another request is in progress; the request is retried.",
+                        retryDelay,
+                        null);
+            case 429 -> rateLimitError(summary, retryDelay);
             case 301, 302, 303, 307, 308 ->
                 new ForgeFailedException(
                         Kind.TRANSIENT,
@@ -81,7 +86,11 @@ final class Refusal {
             default ->
                 response.status() >= 500
                         ? new ForgeFailedException(
-                                Kind.TRANSIENT, summary, "The request is retried; check the Git provider.", wait, null)
+                                Kind.TRANSIENT,
+                                summary,
+                                "The request is retried; check the Git provider.",
+                                retryDelay,
+                                null)
                         : new ForgeFailedException(
                                 Kind.REQUEST,
                                 summary,
@@ -89,7 +98,7 @@ final class Refusal {
         };
     }
 
-    private static ForgeFailedException forbidden(String summary, String message) {
+    private static ForgeFailedException forbiddenError(String summary, String message) {
         return LOCKED.matcher(message).find()
                 ? new ForgeFailedException(
                         Kind.REQUEST, summary, "Unlock the conversation of the pull request, if its plan is needed.")
@@ -100,26 +109,26 @@ final class Refusal {
                                 + " repository.");
     }
 
-    private static ForgeFailedException limited(String summary, Optional<Duration> wait) {
+    private static ForgeFailedException rateLimitError(String summary, Optional<Duration> retryDelay) {
         return new ForgeFailedException(
                 Kind.TRANSIENT,
                 summary,
                 "The Git provider's rate limit is reached; the request is retried.",
-                wait,
+                retryDelay,
                 null);
     }
 
-    private static Optional<Duration> defaultWait(int status, String message) {
-        boolean limited = status == 429
+    private static Optional<Duration> defaultRetryDelay(int status, String message) {
+        boolean rateLimited = status == 429
                 || (status == 403 && message.toLowerCase(Locale.ROOT).contains("rate limit"));
-        return limited ? Optional.of(DEFAULT_WAIT) : Optional.empty();
+        return rateLimited ? Optional.of(DEFAULT_RETRY_DELAY) : Optional.empty();
     }
 
     /** Reads {@code Retry-After} in seconds, or else GitHub's headers for when the rate limit resets. */
-    private static Optional<Duration> wait(HttpHeaders headers, Clock clock) {
-        OptionalLong seconds = number(headers, "Retry-After");
-        if (seconds.isEmpty() && number(headers, "X-RateLimit-Remaining").orElse(1) == 0) {
-            seconds = number(headers, "X-RateLimit-Reset");
+    private static Optional<Duration> parseRetryDelay(HttpHeaders headers, Clock clock) {
+        OptionalLong seconds = numericHeader(headers, "Retry-After");
+        if (seconds.isEmpty() && numericHeader(headers, "X-RateLimit-Remaining").orElse(1) == 0) {
+            seconds = numericHeader(headers, "X-RateLimit-Reset");
             if (seconds.isPresent()) {
                 seconds =
                         OptionalLong.of(seconds.getAsLong() - Instant.now(clock).getEpochSecond());
@@ -127,10 +136,11 @@ final class Refusal {
         }
         return seconds.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Duration.ofSeconds(Math.max(1, Math.min(seconds.getAsLong(), MAX_WAIT.toSeconds()))));
+                : Optional.of(
+                        Duration.ofSeconds(Math.max(1, Math.min(seconds.getAsLong(), MAX_RETRY_DELAY.toSeconds()))));
     }
 
-    private static OptionalLong number(HttpHeaders headers, String name) {
+    private static OptionalLong numericHeader(HttpHeaders headers, String name) {
         try {
             return headers.firstValueAsLong(name);
         } catch (NumberFormatException e) {

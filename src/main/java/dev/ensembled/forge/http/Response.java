@@ -41,27 +41,27 @@ record Response(int status, HttpHeaders headers, byte[] body) {
     /**
      * Returns the target of a redirect, if it stays within the API.
      *
-     * @param requested the URL of the request
+     * @param requestUri the URL of the request
      * @param api the base URL of the API, with a trailing slash
      */
-    Optional<URI> moved(URI requested, URI api) {
+    Optional<URI> redirectTarget(URI requestUri, URI api) {
         if (!REDIRECTS.contains(status)) {
             return Optional.empty();
         }
         try {
             return headers.firstValue("Location")
-                    .map(location -> requested.resolve(location).normalize())
+                    .map(location -> requestUri.resolve(location).normalize())
                     .filter(address -> address.toString().startsWith(api.toString()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    boolean successful() {
+    boolean isSuccessful() {
         return status / 100 == 2;
     }
 
-    boolean tooLarge() {
+    boolean isTooLarge() {
         return body.length > MAX_BYTES;
     }
 }

@@ -82,7 +82,7 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
         URI defaultApi = type.api(server);
         return new ForgeSettings(
                 type,
-                api.map(ForgeSettings::uri)
+                api.map(ForgeSettings::parseUri)
                         .orElseGet(() -> url.isPlainHttp()
                                 ? URI.create("http:" + defaultApi.getSchemeSpecificPart())
                                 : defaultApi),
@@ -92,7 +92,7 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
                 context);
     }
 
-    private static URI uri(String text) {
+    private static URI parseUri(String text) {
         try {
             return new URI(text.strip());
         } catch (URISyntaxException e) {
@@ -104,11 +104,11 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
     }
 
     private static void requireSafe(URI api) {
-        boolean plain = api.getHost() != null
+        boolean wellFormed = api.getHost() != null
                 && api.getUserInfo() == null
                 && api.getQuery() == null
                 && api.getFragment() == null;
-        if (!plain) {
+        if (!wellFormed) {
             throw new IllegalArgumentException(
                     "the address of the forge's API (ENSEMBLED_GIT_FORGE_API) has no host, or"
                             + " a user name, a query or a fragment: expected for example \"https://git.example.com/api/v1\"");

@@ -17,28 +17,36 @@ import org.eclipse.jgit.errors.NoRemoteRepositoryException;
 /** Turns a fetch failure into a description and a remedy. Has no side effects. */
 public final class Diagnosis {
     private final GitSettings settings;
-    private final SshDiagnosis overSsh;
-    private final TlsDiagnosis overTls;
-    private final HttpDiagnosis overHttp;
+    private final SshDiagnosis sshDiagnosis;
+    private final TlsDiagnosis tlsDiagnosis;
+    private final HttpDiagnosis httpDiagnosis;
 
     /** Creates a diagnosis for one fetch; {@code response} is the last HTTP response. */
     public Diagnosis(GitSettings settings, Credentials credentials, HttpResponseInfo response) {
         this.settings = settings;
-        this.overSsh = new SshDiagnosis(settings);
-        this.overTls = new TlsDiagnosis(settings);
-        this.overHttp = new HttpDiagnosis(settings, credentials, response);
+        this.sshDiagnosis = new SshDiagnosis(settings);
+        this.tlsDiagnosis = new TlsDiagnosis(settings);
+        this.httpDiagnosis = new HttpDiagnosis(settings, credentials, response);
     }
 
     public ExplainedException of(Throwable failure) {
-        Stream<Optional<Finding>> all = settings.url().isSsh()
-                ? Stream.of(unreachable(failure), overSsh.of(failure))
+        Stream<Optional<Finding>> transportFindings = settings.url().isSsh()
+                ? Stream.of(diagnoseUnreachableHost(failure), sshDiagnosis.of(failure))
                 : Stream.of(
-                        overHttp.redirected(failure), unreachable(failure), overTls.of(failure), overHttp.of(failure));
-        return Stream.concat(Stream.of(limitExceeded(failure), unsupportedFormat(failure), notACommit(failure)), all)
+                        httpDiagnosis.diagnoseRedirect(failure),
+                        diagnoseUnreachableHost(failure),
+                        tlsDiagnosis.of(failure),
+                        httpDiagnosis.of(failure));
+        return Stream.concat(
+                        Stream.of(
+                                diagnoseExceededLimit(failure),
+                                diagnoseUnsupportedFormat(failure),
+                                diagnoseWrongObjectType(failure)),
+                        transportFindings)
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(result -> new ExplainedException(result.what(), result.toDo(), failure))
-                .orElseGet(() -> fallback(failure));
+                .orElseGet(() -> explainOtherFailure(failure));
     }
 
     /** What happened, and what the user can do about it. */
@@ -48,7 +56,7 @@ public final class Diagnosis {
         }
     }
 
-    private Optional<Finding> limitExceeded(Throwable failure) {
+    private Optional<Finding> diagnoseExceededLimit(Throwable failure) {
         return cause(failure, LimitExceededException.class)
                 .map(Throwable::getMessage)
                 .or(() -> cause(failure, LargeObjectException.class).map(e -> "a tree or commit object is too large"))
@@ -59,7 +67,7 @@ public final class Diagnosis {
                                 + " files out of this repository. The last good commit stays in force."));
     }
 
-    private Optional<Finding> notACommit(Throwable failure) {
+    private Optional<Finding> diagnoseWrongObjectType(Throwable failure) {
         return cause(failure, IncorrectObjectTypeException.class)
                 .filter(e -> Optional.ofNullable(e.getMessage()).orElse("").contains("is not a commit"))
                 .flatMap(e -> Finding.of(
@@ -67,13 +75,13 @@ public final class Diagnosis {
                         "Configure a reference to a commit, or move the tag to one."));
     }
 
-    private Optional<Finding> unsupportedFormat(Throwable failure) {
+    private Optional<Finding> diagnoseUnsupportedFormat(Throwable failure) {
         return UnsupportedFormat.ofServer(failure)
                 .map(what -> UnsupportedFormat.of(settings, what))
                 .flatMap(result -> Finding.of(result.getMessage(), result.toDo()));
     }
 
-    private Optional<Finding> unreachable(Throwable failure) {
+    private Optional<Finding> diagnoseUnreachableHost(Throwable failure) {
         String host = settings.url().host();
         if (cause(failure, UnknownHostException.class).isPresent()
                 || cause(failure, UnresolvedAddressException.class).isPresent()) {
@@ -91,38 +99,38 @@ public final class Diagnosis {
                         "Check host and port in the URL, and that the Git server is running and reachable."));
     }
 
-    private ExplainedException fallback(Throwable failure) {
+    private ExplainedException explainOtherFailure(Throwable failure) {
         if (cause(failure, NoRemoteRepositoryException.class).isPresent()) {
             return new ExplainedException(
-                    "Repository " + settings.url() + " not found or not readable: " + text(failure),
+                    "Repository " + settings.url() + " not found or not readable: " + displayText(failure),
                     "Check the URL and the permissions of the user.",
                     failure);
         }
         return new ExplainedException(
-                "Fetch from " + settings.url() + " failed: " + text(failure),
+                "Fetch from " + settings.url() + " failed: " + displayText(failure),
                 "Check that the URL is a Git repository, that the Git server is healthy, and the disk of "
                         + settings.cacheDirectory() + ".",
                 failure);
     }
 
-    private String text(Throwable failure) {
+    private String displayText(Throwable failure) {
         String user = settings.url().user().map(name -> name + "@").orElse("");
         return DisplayText.oneLine(messages(failure).replace(user, ""));
     }
 
     /** Joins the messages of an exception and its causes, without duplicates. The result may contain secrets. */
     static String messages(Throwable failure) {
-        StringBuilder all = new StringBuilder();
+        StringBuilder joinedMessages = new StringBuilder();
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < 8; depth++) {
             String message = Optional.ofNullable(cause.getMessage())
                     .orElse(cause.getClass().getSimpleName());
-            if (all.indexOf(message) < 0) {
-                all.append(all.isEmpty() ? "" : ": ").append(message);
+            if (joinedMessages.indexOf(message) < 0) {
+                joinedMessages.append(joinedMessages.isEmpty() ? "" : ": ").append(message);
             }
             cause = cause.getCause();
         }
-        return all.toString();
+        return joinedMessages.toString();
     }
 
     static <T extends Throwable> Optional<T> cause(Throwable failure, Class<T> type) {

@@ -13,12 +13,12 @@ import java.util.Optional;
 /** Explains fetch failures caused by HTTP responses and errors. */
 final class HttpDiagnosis {
     private static final int OK = 200;
-    private static final int MOVED = 300;
+    private static final int FIRST_REDIRECT_STATUS = 300;
     private static final int BAD_REQUEST = 400;
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
-    private static final int PROXY = 407;
+    private static final int PROXY_AUTH_REQUIRED = 407;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVER_ERROR = 500;
 
@@ -32,11 +32,11 @@ final class HttpDiagnosis {
         this.response = response;
     }
 
-    Optional<Finding> redirected(Throwable failure) {
-        return Diagnosis.cause(failure, RedirectedException.class).flatMap(this::redirected);
+    Optional<Finding> diagnoseRedirect(Throwable failure) {
+        return Diagnosis.cause(failure, RedirectedException.class).flatMap(this::diagnoseRedirect);
     }
 
-    private Optional<Finding> redirected(RedirectedException redirect) {
+    private Optional<Finding> diagnoseRedirect(RedirectedException redirect) {
         String what = settings.url() + " redirects to ";
         return redirect.isPlain() && !settings.url().isPlainHttp()
                 ? Finding.of(
@@ -51,20 +51,20 @@ final class HttpDiagnosis {
     Optional<Finding> of(Throwable failure) {
         if (response.status() == 0
                 || Diagnosis.cause(failure, ProtocolException.class).isPresent()) {
-            return settings.url().isPlainHttp() ? notPlainHttp(failure) : closed(failure);
+            return settings.url().isPlainHttp() ? diagnoseTlsRequired(failure) : diagnoseClosedConnection(failure);
         }
-        return response.status() < MOVED
-                ? notGit(failure)
-                : errorResponse(settings.url().toString());
+        return response.status() < FIRST_REDIRECT_STATUS
+                ? diagnoseNonGitResponse(failure)
+                : diagnoseErrorResponse(settings.url().toString());
     }
 
-    private Optional<Finding> errorResponse(String url) {
+    private Optional<Finding> diagnoseErrorResponse(String url) {
         return switch (response.status()) {
             case BAD_REQUEST ->
                 Finding.of(
                         url + " responded with HTTP status 400 (Bad Request)",
                         "Check scheme and port in the URL: an HTTPS port responds with this status to plain HTTP.");
-            case UNAUTHORIZED -> unauthorized();
+            case UNAUTHORIZED -> diagnoseUnauthorized();
             case FORBIDDEN ->
                 Finding.of(
                         "Access to " + url + " denied (HTTP status 403)",
@@ -73,16 +73,16 @@ final class HttpDiagnosis {
                 Finding.of(
                         "Repository " + url + " not found (HTTP status 404)",
                         "Check the URL. Servers also respond with this status if the user has no read permission on the repository.");
-            case PROXY -> proxy(url);
+            case PROXY_AUTH_REQUIRED -> diagnoseProxyAuthentication(url);
             case TOO_MANY_REQUESTS ->
                 Finding.of(
                         url + " responded with HTTP status 429 (Too Many Requests)",
                         "Increase the fetch interval (ENSEMBLED_GIT_INTERVAL, or interval in the file of ENSEMBLED_SOURCES).");
-            default -> status();
+            default -> diagnoseOtherStatus();
         };
     }
 
-    private Optional<Finding> proxy(String url) {
+    private Optional<Finding> diagnoseProxyAuthentication(String url) {
         return exists(settings.files().http().proxyPassword())
                 ? Finding.of(
                         "The proxy for " + url + " rejected the credentials (HTTP status 407)",
@@ -94,8 +94,8 @@ final class HttpDiagnosis {
                                 + " authentication.");
     }
 
-    /** A server that expects TLS closes the connection, or responds with a TLS alert. */
-    private Optional<Finding> notPlainHttp(Throwable failure) {
+    /** Detects a server that expects TLS. Such a server closes the connection or responds with a TLS alert. */
+    private Optional<Finding> diagnoseTlsRequired(Throwable failure) {
         String messages = Diagnosis.messages(failure).toLowerCase(Locale.ROOT);
         boolean notHttpResponse = messages.contains("header parser received no bytes")
                 || messages.contains("invalid status line")
@@ -110,7 +110,7 @@ final class HttpDiagnosis {
     }
 
     /** Some servers close a TLS connection without an alert when they reject the client certificate. */
-    private Optional<Finding> closed(Throwable failure) {
+    private Optional<Finding> diagnoseClosedConnection(Throwable failure) {
         if (!Diagnosis.messages(failure).contains("header parser received no bytes")) {
             return Optional.empty();
         }
@@ -128,7 +128,7 @@ final class HttpDiagnosis {
         return file.filter(Files::exists).isPresent();
     }
 
-    private Optional<Finding> unauthorized() {
+    private Optional<Finding> diagnoseUnauthorized() {
         String url = settings.url().toString();
         if (!response.basic()) {
             return Finding.of(
@@ -152,15 +152,15 @@ final class HttpDiagnosis {
         return ": " + file + " does not exist";
     }
 
-    private Optional<Finding> status() {
+    private Optional<Finding> diagnoseOtherStatus() {
         return response.status() >= SERVER_ERROR
                 ? Finding.of(
                         settings.url() + " responded with HTTP status " + response.status(),
                         "Check the Git server and its proxy.")
-                : redirectedWithin();
+                : diagnoseRedirectOrClientError();
     }
 
-    private Optional<Finding> redirectedWithin() {
+    private Optional<Finding> diagnoseRedirectOrClientError() {
         return response.status() < BAD_REQUEST
                 ? Finding.of(
                         settings.url() + " redirects to a page that is not a Git repository (HTTP status "
@@ -171,10 +171,10 @@ final class HttpDiagnosis {
     }
 
     /** Detects a successful response that is not from a Git server, such as a login or welcome page. */
-    private Optional<Finding> notGit(Throwable failure) {
-        boolean broken =
+    private Optional<Finding> diagnoseNonGitResponse(Throwable failure) {
+        boolean connectionBroken =
                 Diagnosis.cause(failure, java.net.SocketException.class).isPresent();
-        return response.status() == OK && !response.hasGitContentType() && !broken
+        return response.status() == OK && !response.hasGitContentType() && !connectionBroken
                 ? Finding.of(
                         settings.url() + " did not respond as a Git server"
                                 + (response.type().isEmpty()

@@ -15,7 +15,7 @@ public record OversizedCommit(String commit, ExplainedException failure, Deadlin
         return new OversizedCommit(commit, failure, Deadline.in(RETRY_INTERVAL));
     }
 
-    public boolean stillAppliesTo(String newest) {
-        return commit.equals(newest) && !until.passed();
+    public boolean stillAppliesTo(String newestCommit) {
+        return commit.equals(newestCommit) && !until.passed();
     }
 }

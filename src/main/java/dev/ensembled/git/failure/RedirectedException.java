@@ -17,15 +17,15 @@ public final class RedirectedException extends IOException {
     }
 
     /** Resolves the target of a redirect; returns a URI without a host if the location cannot be parsed. */
-    public static URI target(URL from, String location) {
+    public static URI target(URL requestUrl, String location) {
         try {
-            return from.toURI().resolve(new URI(location.strip()));
+            return requestUrl.toURI().resolve(new URI(location.strip()));
         } catch (URISyntaxException | IllegalArgumentException e) {
             return URI.create("unknown:///");
         }
     }
 
-    /** Returns the target's origin. Path and query are omitted, because they may contain a token. */
+    /** Returns the target's origin. The path and query are omitted, because they may contain a token. */
     String origin() {
         String port = target.getPort() < 0 ? "" : ":" + target.getPort();
         return target.getHost() == null ? "an unknown host" : target.getScheme() + "://" + target.getHost() + port;

@@ -30,12 +30,12 @@ final class TlsDiagnosis {
     }
 
     Optional<Finding> of(Throwable failure) {
-        return Diagnosis.cause(failure, SSLException.class).flatMap(failed -> {
-            String text = Diagnosis.messages(failed);
-            return noTls(text)
-                    .or(() -> clientCertificateRejected(text))
-                    .or(() -> outsideValidity(failure))
-                    .or(() -> notTrusted(text))
+        return Diagnosis.cause(failure, SSLException.class).flatMap(sslException -> {
+            String text = Diagnosis.messages(sslException);
+            return diagnosePlaintextPort(text)
+                    .or(() -> diagnoseClientCertificate(text))
+                    .or(() -> diagnoseValidityPeriod(failure))
+                    .or(() -> diagnoseUntrustedCertificate(text))
                     .or(() -> Finding.of(
                             "TLS handshake with " + server + " failed: " + DisplayText.oneLine(text),
                             "Check the TLS versions and cipher suites that the server allows, and proxies on the way to"
@@ -43,7 +43,7 @@ final class TlsDiagnosis {
         });
     }
 
-    private Optional<Finding> noTls(String text) {
+    private Optional<Finding> diagnosePlaintextPort(String text) {
         return text.contains("Unsupported or unrecognized SSL message") || text.contains("plaintext connection")
                 ? Finding.of(
                         server + " does not use TLS; the port probably serves plain HTTP",
@@ -52,7 +52,7 @@ final class TlsDiagnosis {
     }
 
     /** Detects a handshake alert about a rejected or missing client certificate. */
-    private Optional<Finding> clientCertificateRejected(String text) {
+    private Optional<Finding> diagnoseClientCertificate(String text) {
         if (text.contains("certificate_required")) {
             // The client sends no certificate if the server lists CAs and none of them issued it.
             return hasClientCertificate
@@ -71,19 +71,19 @@ final class TlsDiagnosis {
                 : Optional.empty();
     }
 
-    private Optional<Finding> outsideValidity(Throwable failure) {
+    private Optional<Finding> diagnoseValidityPeriod(Throwable failure) {
         if (Diagnosis.cause(failure, CertificateExpiredException.class).isPresent()) {
             return Finding.of(
                     "The certificate of " + server + " has expired",
                     "Renew the certificate of the server; also check the clock of this machine.");
         }
         return Diagnosis.cause(failure, CertificateNotYetValidException.class)
-                .flatMap(early -> Finding.of(
+                .flatMap(cause -> Finding.of(
                         "The certificate of " + server + " is not valid yet",
                         "Check the clock of this machine, and the certificate."));
     }
 
-    private Optional<Finding> notTrusted(String text) {
+    private Optional<Finding> diagnoseUntrustedCertificate(String text) {
         String lowerCase = text.toLowerCase(Locale.ROOT);
         if (lowerCase.contains("subject alternative") || lowerCase.contains("no name matching")) {
             return Finding.of(

@@ -14,28 +14,28 @@ public final class UnservedCommit {
     /**
      * Returns the error if the failure is such a rejection.
      *
-     * @param byId whether the server is known to allow fetching commits by id
+     * @param allowsFetchById whether the server is known to allow fetching commits by id
      */
-    public static Optional<ExplainedException> of(GitSettings settings, Throwable failure, boolean byId) {
+    public static Optional<ExplainedException> of(GitSettings settings, Throwable failure, boolean allowsFetchById) {
         String text = Diagnosis.messages(failure);
         boolean rejected = text.contains("not our ref")
                 || (text.contains("want ") && text.contains("not valid"))
-                || (!byId && text.contains(RESPONSE_ENDED));
+                || (!allowsFetchById && text.contains(RESPONSE_ENDED));
         if (!rejected || settings.reference().fixed().isEmpty()) {
             return Optional.empty();
         }
         String commit = "commit " + settings.reference().name();
-        String check = "Check the id with \"git rev-parse\", and that a branch or a tag contains the commit.";
+        String advice = "Check the id with \"git rev-parse\", and that a branch or a tag contains the commit.";
         return Optional.of(
-                byId
+                allowsFetchById
                         ? new ExplainedException(
                                 "Commit " + settings.reference().name() + " not found in repository " + settings.url(),
-                                check,
+                                advice,
                                 failure)
                         : new ExplainedException(
                                 "The server of " + settings.url() + " does not allow fetching " + commit
                                         + " by its id, or does not have it",
-                                check + " Allow it on the server (for Git: protocol version 2, or"
+                                advice + " Allow it on the server (for Git: protocol version 2, or"
                                         + " \"git config uploadpack.allowReachableSHA1InWant true\" in the repository),"
                                         + " or follow a branch or a tag.",
                                 failure));

@@ -10,7 +10,7 @@ public interface AcceptedCommits {
      * Reads the record, bypassing any cache.
      *
      * @return empty if no commit is recorded
-     * @throws IOException if the record is unreadable or invalid; no commit is accepted then
+     * @throws IOException if the record is unreadable or invalid; in that case no commit is accepted
      */
     Optional<AcceptedCommit> read() throws IOException;
 
@@ -18,14 +18,14 @@ public interface AcceptedCommits {
      * Durably replaces the record, provided that it has not changed since it was last read or written. A store with a
      * single writer may skip that check.
      *
-     * @throws IOException if the write may have failed; the commit is not accepted then
+     * @throws IOException if the write may have failed; in that case the commit is not accepted
      */
     void write(AcceptedCommit commit) throws IOException;
 
-    /** Where the record is stored, for messages. */
+    /** Describes where the record is stored, for use in messages. */
     String place();
 
-    /** How the user can delete the record, as a sentence fragment such as "delete the file X". */
+    /** Describes how the user can delete the record, as a sentence fragment such as "delete the file X". */
     String deletion();
 
     /** Returns a store that records nothing, so that every commit is accepted. */

@@ -55,7 +55,7 @@ public final class AncestorSearch {
     public Result run(ObjectId commit, ObjectId ancestor) throws IOException {
         Set<ObjectId> visited = new HashSet<>();
         Queue<ObjectId> queue = new ArrayDeque<>();
-        add(commit, visited, queue);
+        enqueue(commit, visited, queue);
         boolean complete = true;
         while (!queue.isEmpty()) {
             ObjectId current = queue.remove();
@@ -69,8 +69,8 @@ public final class AncestorSearch {
                 return Result.TOO_LONG;
             }
             if (current.equals(commit) || objects.has(current, Constants.OBJ_COMMIT)) {
-                for (RevCommit parent : parents(current)) {
-                    add(parent.toObjectId(), visited, queue);
+                for (RevCommit parent : readParents(current)) {
+                    enqueue(parent.toObjectId(), visited, queue);
                 }
             } else {
                 complete = false;
@@ -79,13 +79,13 @@ public final class AncestorSearch {
         return complete ? Result.NOT_FOUND : Result.INCOMPLETE;
     }
 
-    private static void add(ObjectId commit, Set<ObjectId> visited, Queue<ObjectId> queue) {
+    private static void enqueue(ObjectId commit, Set<ObjectId> visited, Queue<ObjectId> queue) {
         if (visited.add(commit)) {
             queue.add(commit);
         }
     }
 
-    private RevCommit[] parents(ObjectId commit) throws IOException {
+    private RevCommit[] readParents(ObjectId commit) throws IOException {
         return RevCommit.parse(objects.open(commit, Constants.OBJ_COMMIT).getCachedBytes(MAX_COMMIT_BYTES))
                 .getParents();
     }

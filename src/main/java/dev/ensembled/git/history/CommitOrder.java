@@ -35,11 +35,11 @@ public final class CommitOrder {
     private final AcceptedCommits record;
     private volatile Optional<Rejection> rejection = Optional.empty();
     private volatile Optional<AcceptedCommit> candidate = Optional.empty();
-    private volatile Optional<AcceptedCommit> recorded = Optional.empty();
+    private volatile Optional<AcceptedCommit> recordedCommit = Optional.empty();
 
     private record Rejection(String last, ObjectId commit, ExplainedException failure, Deadline until) {
-        boolean matches(String recorded, Tip next) {
-            return last.equals(recorded) && commit.equals(next.commit()) && !until.passed();
+        boolean matches(String lastCommit, Tip newTip) {
+            return last.equals(lastCommit) && commit.equals(newTip.commit()) && !until.passed();
         }
     }
 
@@ -55,35 +55,35 @@ public final class CommitOrder {
      * @throws ExplainedException if the commit may not be accepted, or that cannot be determined
      * @throws IOException if the history cannot be examined now
      */
-    public List<String> require(Tip next, Ancestry.Proof proof) throws ExplainedException, IOException {
-        List<String> notes = new ArrayList<>(settings.reference().notes(next));
-        recorded = last();
-        Optional<AcceptedCommit> last = recorded.filter(this::applies);
-        if (last.isPresent() && !last.get().commit().equals(next.commit().name())) {
-            notes.addAll(require(last.get(), next, proof));
+    public List<String> require(Tip newTip, Ancestry.Proof proof) throws ExplainedException, IOException {
+        List<String> notes = new ArrayList<>(settings.reference().notes(newTip));
+        recordedCommit = readLastAccepted();
+        Optional<AcceptedCommit> last = recordedCommit.filter(this::isApplicable);
+        if (last.isPresent() && !last.get().commit().equals(newTip.commit().name())) {
+            notes.addAll(require(last.get(), newTip, proof));
         }
         candidate = Optional.of(new AcceptedCommit(
                 settings.url().identity(),
                 settings.reference().text(),
-                next.commit().name(),
-                next.tag().orElse(null)));
+                newTip.commit().name(),
+                newTip.tag().orElse(null)));
         return notes;
     }
 
     /**
-     * Records the commit that last passed {@link #require}. Must be called before the commit changes anything. The
-     * record is deliberately not read again: the commit has not been checked against anything that a different daemon
-     * has written since.
+     * Records the commit that last passed {@link #require}. Must be called before the commit is applied. The record is
+     * deliberately not reloaded, because the commit has not been checked against anything that another daemon may have
+     * written in the meantime.
      *
-     * @throws ExplainedException if the write may have failed; the commit must then not be applied
+     * @throws ExplainedException if the write may have failed; in that case the commit must not be applied
      */
     public void accept() throws ExplainedException {
-        if (candidate.isEmpty() || candidate.equals(recorded)) {
+        if (candidate.isEmpty() || candidate.equals(recordedCommit)) {
             return;
         }
         try {
             record.write(candidate.get());
-            recorded = candidate;
+            recordedCommit = candidate;
         } catch (IOException e) {
             throw new ExplainedException(
                     "Commit " + candidate.get().commit() + " cannot be recorded as accepted in " + record.place() + ": "
@@ -93,7 +93,7 @@ public final class CommitOrder {
         }
     }
 
-    private Optional<AcceptedCommit> last() throws ExplainedException {
+    private Optional<AcceptedCommit> readLastAccepted() throws ExplainedException {
         try {
             return record.read();
         } catch (IOException e) {
@@ -106,14 +106,14 @@ public final class CommitOrder {
     }
 
     /** The record no longer applies once the user configures a different repository or reference. */
-    private boolean applies(AcceptedCommit last) {
+    private boolean isApplicable(AcceptedCommit last) {
         return last.repository().equals(settings.url().identity())
                 && last.reference().equals(settings.reference().text());
     }
 
-    private List<String> require(AcceptedCommit last, Tip next, Ancestry.Proof proof)
+    private List<String> require(AcceptedCommit last, Tip newTip, Ancestry.Proof proof)
             throws ExplainedException, IOException {
-        Movement movement = settings.reference().movement(last.commit(), Optional.ofNullable(last.tag()), next);
+        Movement movement = settings.reference().movement(last.commit(), Optional.ofNullable(last.tag()), newTip);
         if (settings.allowRewrite()) {
             return movement.notes();
         }
@@ -121,45 +121,46 @@ public final class CommitOrder {
             throw new ExplainedException(
                     "The version of " + settings.url() + " would go backwards: "
                             + movement.backwards().get(),
-                    "Push a tag of at least the last accepted version, " + orAllow());
+                    "Push a tag of at least the last accepted version, " + overrideAdvice());
         }
         if (movement.mustDescend()) {
-            requireAncestry(last, next, proof);
+            requireAncestry(last, newTip, proof);
         }
         return movement.notes();
     }
 
-    private void requireAncestry(AcceptedCommit last, Tip next, Ancestry.Proof proof)
+    private void requireAncestry(AcceptedCommit last, Tip newTip, Ancestry.Proof proof)
             throws ExplainedException, IOException {
-        Optional<Rejection> before = rejection.filter(cached -> cached.matches(last.commit(), next));
-        if (before.isPresent()) {
-            throw before.get().failure();
+        Optional<Rejection> cachedRejection = rejection.filter(cached -> cached.matches(last.commit(), newTip));
+        if (cachedRejection.isPresent()) {
+            throw cachedRejection.get().failure();
         }
-        Ancestry found = proof.of(next.commit(), ObjectId.fromString(last.commit()));
-        if (!found.proven()) {
+        Ancestry ancestry = proof.of(newTip.commit(), ObjectId.fromString(last.commit()));
+        if (!ancestry.proven()) {
             ExplainedException failure =
-                    explainRejection(last.commit(), next.commit().name(), found);
-            rejection = Optional.of(new Rejection(last.commit(), next.commit(), failure, Deadline.in(RETRY_INTERVAL)));
+                    explainRejection(last.commit(), newTip.commit().name(), ancestry);
+            rejection =
+                    Optional.of(new Rejection(last.commit(), newTip.commit(), failure, Deadline.in(RETRY_INTERVAL)));
             throw failure;
         }
     }
 
-    private ExplainedException explainRejection(String last, String next, Ancestry found) {
-        String subject = "commit " + next + " of " + settings.reference().text() + " in " + settings.url();
-        if (found.unknown().isPresent()) {
+    private ExplainedException explainRejection(String last, String newCommit, Ancestry ancestry) {
+        String subject = "commit " + newCommit + " of " + settings.reference().text() + " in " + settings.url();
+        if (ancestry.unknown().isPresent()) {
             return new ExplainedException(
                     "It cannot be proven that " + subject + " is a descendant of the last accepted commit " + last
-                            + ": " + found.unknown().get(),
-                    "Push a merge commit whose parent is " + last + ", " + orAllow());
+                            + ": " + ancestry.unknown().get(),
+                    "Push a merge commit whose parent is " + last + ", " + overrideAdvice());
         }
         return new ExplainedException(
                 "The history was rewritten: " + subject + " is not a descendant of the last accepted commit " + last
                         + ", which stays in force",
                 "Push a descendant of " + last + " (undo a change with \"git revert\", not with a force push), "
-                        + orAllow());
+                        + overrideAdvice());
     }
 
-    private String orAllow() {
+    private String overrideAdvice() {
         return "or allow it: set ENSEMBLED_GIT_ALLOW_REWRITE=true (allowRewrite in the file of ENSEMBLED_SOURCES), or "
                 + record.deletion() + " to allow it once.";
     }

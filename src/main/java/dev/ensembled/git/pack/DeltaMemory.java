@@ -11,18 +11,18 @@ final class DeltaMemory {
     private static final int NO_BASE = -1;
 
     /** The assumed chain depth for deltas that refer to their base by id, since the real depth is unknown. */
-    private static final int USUAL_DEPTH = 50;
+    private static final int ASSUMED_DEPTH = 50;
 
     private long[] positions = new long[64];
     private long[] sizes = new long[64];
-    private long[] deltas = new long[64];
+    private long[] deltaSizes = new long[64];
     private int[] bases = new int[64];
     private int count;
-    private long named;
-    private long largestNamed;
+    private long refDeltaCount;
+    private long largestRefDelta;
 
     /** Adds an object that was not sent as a delta. */
-    void whole(long position, long size) {
+    void addObject(long position, long size) {
         add(position, size, 0, NO_BASE);
     }
 
@@ -35,7 +35,7 @@ final class DeltaMemory {
      * @param delta the size of the delta
      * @return false if there is no object at the position of the base
      */
-    boolean delta(long position, long base, long size, long delta) {
+    boolean addOffsetDelta(long position, long base, long size, long delta) {
         int index = Arrays.binarySearch(positions, 0, count, base);
         if (index < 0) {
             return false;
@@ -45,22 +45,22 @@ final class DeltaMemory {
     }
 
     /** Adds a delta whose base is given by id. Its place in a chain is unknown until all objects are hashed. */
-    void deltaToNamed(long position, long baseSize, long size, long delta) {
+    void addRefDelta(long position, long baseSize, long size, long delta) {
         add(position, size, delta, NO_BASE);
-        named++;
-        largestNamed = Math.max(largestNamed, Math.max(size, baseSize) + delta);
+        refDeltaCount++;
+        largestRefDelta = Math.max(largestRefDelta, Math.max(size, baseSize) + delta);
     }
 
     private void add(long position, long size, long delta, int base) {
         if (count == positions.length) {
             positions = Arrays.copyOf(positions, count * 2);
             sizes = Arrays.copyOf(sizes, count * 2);
-            deltas = Arrays.copyOf(deltas, count * 2);
+            deltaSizes = Arrays.copyOf(deltaSizes, count * 2);
             bases = Arrays.copyOf(bases, count * 2);
         }
         positions[count] = position;
         sizes[count] = size;
-        deltas[count] = delta;
+        deltaSizes[count] = delta;
         bases[count] = base;
         count++;
     }
@@ -73,13 +73,13 @@ final class DeltaMemory {
                 children[bases[index]]++;
             }
         }
-        long peak = largestNamed * Math.min(named, USUAL_DEPTH);
-        long[] above = new long[count]; // the memory held by an object's bases while it is resolved
+        long peak = largestRefDelta * Math.min(refDeltaCount, ASSUMED_DEPTH);
+        long[] baseMemory = new long[count]; // the memory held by an object's bases while it is resolved
         for (int index = 0; index < count; index++) {
             int base = bases[index];
             if (base != NO_BASE) {
-                peak = Math.max(peak, above[base] + sizes[base] + deltas[index] + sizes[index]);
-                above[index] = above[base] + (children[base] == 1 ? 0 : sizes[base]);
+                peak = Math.max(peak, baseMemory[base] + sizes[base] + deltaSizes[index] + sizes[index]);
+                baseMemory[index] = baseMemory[base] + (children[base] == 1 ? 0 : sizes[base]);
             }
         }
         return peak;
@@ -87,7 +87,7 @@ final class DeltaMemory {
 
     /** The size of the largest object that is a delta or the base of a delta. */
     long largest() {
-        long largest = largestNamed;
+        long largest = largestRefDelta;
         for (int index = 0; index < count; index++) {
             if (bases[index] != NO_BASE) {
                 largest = Math.max(largest, Math.max(sizes[index], sizes[bases[index]]));

@@ -11,11 +11,11 @@ public enum FetchFilter {
     SMALL_FILES,
     EVERYTHING;
 
-    /** Larger files cannot be specs, whose size limit is lower. */
+    /** The size limit for fetched files. Larger files cannot be specs, because the size limit for specs is lower. */
     public static final int LARGEST_FILE = 4 * 1024 * 1024;
 
     /** The order in which to try the filters for a configured directory. */
-    static List<FetchFilter> toTry(String path) {
+    static List<FetchFilter> candidatesFor(String path) {
         return path.isEmpty() ? List.of(SMALL_FILES, EVERYTHING) : List.of(DIRECTORY, SMALL_FILES, EVERYTHING);
     }
 

@@ -79,7 +79,7 @@ public final class HistoryFetch {
             }
             return Ancestry.unknown("they are more than " + DEPTHS[DEPTHS.length - 1] + " generations apart");
         } catch (TransportException e) {
-            return undecided(e);
+            return toUnknownAncestry(e);
         } finally {
             LocalClone.deleteTemporary(clone);
         }
@@ -98,7 +98,7 @@ public final class HistoryFetch {
         }
     }
 
-    private static Ancestry undecided(TransportException failure) throws TransportException {
+    private static Ancestry toUnknownAncestry(TransportException failure) throws TransportException {
         Optional<LimitExceededException> limit = LimitExceededException.in(failure);
         if (limit.isPresent()) {
             return Ancestry.unknown(
@@ -156,9 +156,9 @@ public final class HistoryFetch {
             transport.setFilterSpec(filter);
             try (FetchConnection connection =
                     transport.openFetch(List.of(settings.reference().listed()))) {
-                Ref wanted = new ObjectIdRef.Unpeeled(
+                Ref requestedRef = new ObjectIdRef.Unpeeled(
                         Ref.Storage.NETWORK, settings.reference().cloneRef(), commit);
-                connection.fetch(monitor, List.of(wanted), Set.of());
+                connection.fetch(monitor, List.of(requestedRef), Set.of());
             }
         }
     }

@@ -57,13 +57,13 @@ public final class LocalClone {
     public Repository open() throws IOException {
         try {
             Repository repository = existing();
-            boolean same = contents.equals(repository.getConfig().getString(SECTION, null, "contents"));
-            if (same && packs().length <= MAX_PACKS && bytes() <= limits.bytes()) {
+            boolean sameContents = contents.equals(repository.getConfig().getString(SECTION, null, "contents"));
+            if (sameContents && listPacks().length <= MAX_PACKS && totalPackBytes() <= limits.bytes()) {
                 return repository;
             }
             repository.close();
             LogEntry.of("git clone replaced")
-                    .with(LogKey.REASON, same ? "size limit reached" : "repository or path changed")
+                    .with(LogKey.REASON, sameContents ? "size limit reached" : "repository or path changed")
                     .debug(LOG);
         } catch (RepositoryNotFoundException e) {
             LogEntry.of("git clone created").with(LogKey.DIRECTORY, directory).debug(LOG);
@@ -106,14 +106,14 @@ public final class LocalClone {
 
     /** Whether the clone has no packs. */
     public boolean isEmpty() {
-        return packs().length == 0;
+        return listPacks().length == 0;
     }
 
     /** Returns the filter of the last transfer. Objects that it excludes are missing on purpose. */
     public static FetchFilter extent(Repository clone) {
-        String recorded = clone.getConfig().getString(SECTION, null, "extent");
+        String recordedName = clone.getConfig().getString(SECTION, null, "extent");
         return Arrays.stream(FetchFilter.values())
-                .filter(extent -> extent.name().equals(recorded))
+                .filter(extent -> extent.name().equals(recordedName))
                 .findFirst()
                 .orElse(FetchFilter.EVERYTHING);
     }
@@ -165,12 +165,12 @@ public final class LocalClone {
         FileUtils.delete(directory, FileUtils.RECURSIVE | FileUtils.SKIP_MISSING | FileUtils.RETRY);
     }
 
-    private File[] packs() {
+    private File[] listPacks() {
         File[] packs = new File(directory, "objects/pack").listFiles((parent, name) -> name.endsWith(".pack"));
         return packs == null ? new File[0] : packs;
     }
 
-    private long bytes() {
-        return Arrays.stream(packs()).mapToLong(File::length).sum();
+    private long totalPackBytes() {
+        return Arrays.stream(listPacks()).mapToLong(File::length).sum();
     }
 }

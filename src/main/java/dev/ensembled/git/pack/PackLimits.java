@@ -23,33 +23,34 @@ public record PackLimits(long bytes, int objects, long tree, long memory) {
         return new PackLimits(32 * MIB, 200_000, 16 * MIB, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    void bytes(long sent) throws LimitExceededException {
-        if (sent > bytes) {
-            throw new LimitExceededException("the pack exceeds " + mib(bytes));
+    void checkBytes(long receivedBytes) throws LimitExceededException {
+        if (receivedBytes > bytes) {
+            throw new LimitExceededException("the pack exceeds " + formatMib(bytes));
         }
     }
 
-    void objects(long count) throws LimitExceededException {
+    void checkObjectCount(long count) throws LimitExceededException {
         if (count < 0 || count > objects) {
             throw new LimitExceededException("the pack has more than " + objects + " objects");
         }
     }
 
-    void tree(long size) throws LimitExceededException {
+    void checkTreeSize(long size) throws LimitExceededException {
         if (size < 0 || size > tree) {
-            throw new LimitExceededException(
-                    "the pack has a tree, commit or tag object of " + mib(size) + "; the maximum is " + mib(tree));
+            throw new LimitExceededException("the pack has a tree, commit or tag object of " + formatMib(size)
+                    + "; the maximum is " + formatMib(tree));
         }
     }
 
-    void memory(long needed, long largest) throws LimitExceededException {
-        if (needed < 0 || needed > memory) {
+    void checkMemory(long requiredBytes, long largestObject) throws LimitExceededException {
+        if (requiredBytes < 0 || requiredBytes > memory) {
             throw new LimitExceededException("resolving the deltas of the pack, whose largest object has "
-                    + mib(largest) + ", requires " + mib(needed) + " of memory; the maximum is " + mib(memory));
+                    + formatMib(largestObject) + ", requires " + formatMib(requiredBytes)
+                    + " of memory; the maximum is " + formatMib(memory));
         }
     }
 
-    private static String mib(long bytes) {
+    private static String formatMib(long bytes) {
         return Math.max(1, bytes / MIB) + " MiB";
     }
 }

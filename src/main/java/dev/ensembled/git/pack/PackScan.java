@@ -19,18 +19,18 @@ import org.eclipse.jgit.internal.storage.pack.BinaryDelta;
  */
 final class PackScan extends FilterInputStream {
     private static final String SIGNATURE = "PACK";
-    private static final int HEADER = 12;
+    private static final int HEADER_LENGTH = 12;
     private static final int TRAILER = 20;
-    private static final int ID = 20;
-    private static final int LARGEST_SHIFT = 49;
+    private static final int ID_LENGTH = 20;
+    private static final int MAX_SHIFT = 49;
     private static final int BLOB = 3;
     private static final int OFFSET_DELTA = 6;
-    private static final int NAMED_DELTA = 7;
-    /** A delta begins with the sizes of its base and of its result; each has at most ten bytes. */
+    private static final int REF_DELTA = 7;
+    /** A delta begins with its base size and its result size, each encoded in at most ten bytes. */
     private static final int DELTA_HEADER = 20;
 
     private final PackLimits limits;
-    private final DeltaMemory costs = new DeltaMemory();
+    private final DeltaMemory deltaMemory = new DeltaMemory();
     private final Inflater inflater = new Inflater();
     private final byte[] scratch = new byte[16 * 1024];
     private final byte[] delta = new byte[DELTA_HEADER + 2]; // trailing zeros terminate both sizes
@@ -80,29 +80,29 @@ final class PackScan extends FilterInputStream {
         return false;
     }
 
-    private void check(byte[] bytes, int from, int length) throws IOException {
-        limits.bytes(position + length);
-        int at = from;
-        int end = from + length;
-        while (at < end && state != State.IGNORED) {
+    private void check(byte[] bytes, int startIndex, int length) throws IOException {
+        limits.checkBytes(position + length);
+        int index = startIndex;
+        int end = startIndex + length;
+        while (index < end && state != State.IGNORED) {
             if (state == State.DATA) {
-                at += inflate(bytes, at, end - at);
+                index += inflate(bytes, index, end - index);
             } else {
                 position++;
-                step(bytes[at++] & 0xff);
+                consumeByte(bytes[index++] & 0xff);
             }
         }
-        position += end - at;
+        position += end - index;
     }
 
     /** Consumes one byte that is not object data. */
-    private void step(int value) throws IOException {
+    private void consumeByte(int value) throws IOException {
         switch (state) {
-            case PACK_HEADER -> packHeader(value);
-            case OBJECT_HEADER -> objectHeader(value);
-            case BASE_OFFSET -> baseOffset(value);
+            case PACK_HEADER -> readPackHeader(value);
+            case OBJECT_HEADER -> readObjectHeader(value);
+            case BASE_OFFSET -> readBaseOffset(value);
             case BASE_ID -> {
-                if (++bytesInState == ID) {
+                if (++bytesInState == ID_LENGTH) {
                     beginData();
                 }
             }
@@ -114,17 +114,17 @@ final class PackScan extends FilterInputStream {
         }
     }
 
-    private void packHeader(int value) throws IOException {
+    private void readPackHeader(int value) throws IOException {
         if (bytesInState < SIGNATURE.length() && value != SIGNATURE.charAt(bytesInState)) {
             state = State.IGNORED; // not a pack; the parser reports that
             return;
         }
         bytesInState++;
-        if (bytesInState > HEADER - 4) {
+        if (bytesInState > HEADER_LENGTH - 4) {
             remainingObjects = (remainingObjects << 8) | value;
         }
-        if (bytesInState == HEADER) {
-            limits.objects(remainingObjects);
+        if (bytesInState == HEADER_LENGTH) {
+            limits.checkObjectCount(remainingObjects);
             nextObject();
         }
     }
@@ -135,14 +135,14 @@ final class PackScan extends FilterInputStream {
         if (remainingObjects == 0) {
             state = State.TRAILER;
             inflater.end();
-            limits.memory(costs.peak(), costs.largest());
+            limits.checkMemory(deltaMemory.peak(), deltaMemory.largest());
         } else {
             state = State.OBJECT_HEADER;
             remainingObjects--;
         }
     }
 
-    private void objectHeader(int value) throws IOException {
+    private void readObjectHeader(int value) throws IOException {
         if (bytesInState++ == 0) {
             type = (value >> 4) & 7;
             size = value & 15;
@@ -152,7 +152,7 @@ final class PackScan extends FilterInputStream {
             shift += 7;
         }
         if ((value & 0x80) != 0) {
-            if (shift > LARGEST_SHIFT) {
+            if (shift > MAX_SHIFT) {
                 throw new IOException("the pack has an object of an invalid size");
             }
             return;
@@ -160,17 +160,17 @@ final class PackScan extends FilterInputStream {
         bytesInState = 0;
         if (type == OFFSET_DELTA) {
             state = State.BASE_OFFSET;
-        } else if (type == NAMED_DELTA) {
+        } else if (type == REF_DELTA) {
             state = State.BASE_ID;
         } else {
             if (type != BLOB) {
-                limits.tree(size);
+                limits.checkTreeSize(size);
             }
             beginData();
         }
     }
 
-    private void baseOffset(int value) {
+    private void readBaseOffset(int value) {
         base = bytesInState++ == 0 ? value & 0x7f : ((base + 1) << 7) | (value & 0x7f);
         if ((value & 0x80) == 0) {
             beginData();
@@ -184,8 +184,8 @@ final class PackScan extends FilterInputStream {
         deltaBytes = 0;
     }
 
-    private int inflate(byte[] bytes, int at, int length) throws IOException {
-        inflater.setInput(bytes, at, length);
+    private int inflate(byte[] bytes, int index, int length) throws IOException {
+        inflater.setInput(bytes, index, length);
         try {
             int count;
             do {
@@ -198,20 +198,20 @@ final class PackScan extends FilterInputStream {
             state = State.IGNORED; // the parser reports this error
             return 0;
         }
-        int used = length - inflater.getRemaining();
-        position += used;
+        int consumedBytes = length - inflater.getRemaining();
+        position += consumedBytes;
         if (inflater.finished()) {
             recordObject();
             nextObject();
-        } else if (used == 0 || inflater.getBytesWritten() > size) {
+        } else if (consumedBytes == 0 || inflater.getBytesWritten() > size) {
             state = State.IGNORED;
         }
-        return used;
+        return consumedBytes;
     }
 
     private void recordObject() throws IOException {
-        if (type != OFFSET_DELTA && type != NAMED_DELTA) {
-            costs.whole(start, size);
+        if (type != OFFSET_DELTA && type != REF_DELTA) {
+            deltaMemory.addObject(start, size);
             return;
         }
         long baseSize = BinaryDelta.getBaseSize(delta);
@@ -219,17 +219,17 @@ final class PackScan extends FilterInputStream {
         if (!hasBothSizes() || baseSize < 0 || resultSize < 0) {
             throw new IOException("the pack has a delta of an invalid size");
         }
-        if (type == NAMED_DELTA || !costs.delta(start, start - base, resultSize, size)) {
-            costs.deltaToNamed(start, baseSize, resultSize, size);
+        if (type == REF_DELTA || !deltaMemory.addOffsetDelta(start, start - base, resultSize, size)) {
+            deltaMemory.addRefDelta(start, baseSize, resultSize, size);
         }
     }
 
     /** Whether both sizes end within the buffered bytes. A size can be padded to any length to hide the next one. */
     private boolean hasBothSizes() {
-        int ends = 0;
+        int terminatorCount = 0;
         for (int i = 0; i < deltaBytes; i++) {
-            ends += delta[i] >= 0 ? 1 : 0;
+            terminatorCount += delta[i] >= 0 ? 1 : 0;
         }
-        return ends >= 2;
+        return terminatorCount >= 2;
     }
 }

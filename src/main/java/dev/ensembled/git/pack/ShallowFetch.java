@@ -50,7 +50,7 @@ import org.jboss.logging.Logger;
 public final class ShallowFetch {
     private static final Logger LOG = Logger.getLogger(ShallowFetch.class);
 
-    private final Repository local;
+    private final Repository repository;
     private final Connector connector;
     private final GitSettings settings;
     private final ProgressMonitor monitor;
@@ -64,57 +64,58 @@ public final class ShallowFetch {
 
     /** Opens a transport to the repository. */
     public interface Connector {
-        Transport open(Repository local) throws IOException;
+        Transport open(Repository repository) throws IOException;
     }
 
-    public ShallowFetch(Repository local, Connector connector, GitSettings settings, ProgressMonitor monitor) {
-        this.local = local;
+    public ShallowFetch(Repository repository, Connector connector, GitSettings settings, ProgressMonitor monitor) {
+        this.repository = repository;
         this.connector = connector;
         this.settings = settings;
         this.monitor = monitor;
     }
 
     /** Transfers and returns the newest commit, which may be newer than the one that the server last advertised. */
-    public Tip run(boolean fresh) throws IOException {
-        thin = !fresh;
+    public Tip run(boolean freshClone) throws IOException {
+        thin = !freshClone;
         try {
-            return transfer(fresh);
+            return transfer(freshClone);
         } catch (TransportException e) {
             if (!thin || !LimitExceededException.isCauseOf(e)) {
                 throw e;
             }
             thin = false;
-            return transfer(fresh);
+            return transfer(freshClone);
         }
     }
 
-    private Tip transfer(boolean fresh) throws IOException {
-        List<FetchFilter> all = FetchFilter.toTry(settings.path());
-        List<FetchFilter> remaining =
-                fresh ? all : all.subList(Math.max(0, all.indexOf(LocalClone.extent(local))), all.size());
-        for (FetchFilter extent : remaining) {
-            Optional<Tip> commit = attempt(extent, extent == FetchFilter.EVERYTHING);
+    private Tip transfer(boolean freshClone) throws IOException {
+        List<FetchFilter> allFilters = FetchFilter.candidatesFor(settings.path());
+        List<FetchFilter> remainingFilters = freshClone
+                ? allFilters
+                : allFilters.subList(Math.max(0, allFilters.indexOf(LocalClone.extent(repository))), allFilters.size());
+        for (FetchFilter fetchFilter : remainingFilters) {
+            Optional<Tip> commit = tryTransfer(fetchFilter, fetchFilter == FetchFilter.EVERYTHING);
             if (commit.isPresent()) {
-                return updateRef(commit.get(), extent);
+                return updateRef(commit.get(), fetchFilter);
             }
         }
         throw new IllegalStateException("transfer without a filter neither completed nor refused");
     }
 
-    private Optional<Tip> attempt(FetchFilter extent, boolean last) throws IOException {
+    private Optional<Tip> tryTransfer(FetchFilter fetchFilter, boolean lastAttempt) throws IOException {
         try {
             return Optional.of(
-                    switch (extent) {
-                        case DIRECTORY -> directory();
-                        case SMALL_FILES -> tip(FetchFilter.smallFiles());
-                        case EVERYTHING -> tip(FilterSpec.NO_FILTER);
+                    switch (fetchFilter) {
+                        case DIRECTORY -> fetchDirectory();
+                        case SMALL_FILES -> fetchTip(FetchFilter.smallFiles());
+                        case EVERYTHING -> fetchTip(FilterSpec.NO_FILTER);
                     });
         } catch (TransportException e) {
-            if (last || !isRejection(e)) {
+            if (lastAttempt || !isRejection(e)) {
                 throw e;
             }
             LogEntry.of("git filter refused")
-                    .with(LogKey.EXTENT, extent)
+                    .with(LogKey.EXTENT, fetchFilter)
                     .with(LogKey.REASON, DisplayText.oneLine(e.getMessage()))
                     .debug(LOG);
             return Optional.empty();
@@ -131,16 +132,16 @@ public final class ShallowFetch {
         return false;
     }
 
-    private Tip directory() throws IOException {
-        Tip tip = tip(FetchFilter.noFiles());
-        try (RevWalk walk = new RevWalk(local)) {
-            RevCommit parsed = walk.parseCommit(tip.commit());
-            try (TreeWalk found = TreeWalk.forPath(walk.getObjectReader(), settings.path(), parsed.getTree())) {
-                if (found != null && found.getFileMode(0) == FileMode.TREE) {
-                    List<ObjectId> wanted = new ArrayList<>(List.of(found.getObjectId(0)));
-                    wanted.addAll(kustomizationsAbove(walk.getObjectReader(), parsed, settings.path())
+    private Tip fetchDirectory() throws IOException {
+        Tip tip = fetchTip(FetchFilter.noFiles());
+        try (RevWalk walk = new RevWalk(repository)) {
+            RevCommit parsedCommit = walk.parseCommit(tip.commit());
+            try (TreeWalk entry = TreeWalk.forPath(walk.getObjectReader(), settings.path(), parsedCommit.getTree())) {
+                if (entry != null && entry.getFileMode(0) == FileMode.TREE) {
+                    List<ObjectId> requestedObjects = new ArrayList<>(List.of(entry.getObjectId(0)));
+                    requestedObjects.addAll(kustomizationsAbove(walk.getObjectReader(), parsedCommit, settings.path())
                             .values());
-                    fetchObjects(wanted);
+                    fetchObjects(requestedObjects);
                 }
             }
         }
@@ -155,17 +156,17 @@ public final class ShallowFetch {
             throws IOException {
         Map<String, ObjectId> files = new TreeMap<>();
         for (String path : SpecFileName.kustomizationsAbove(directory)) {
-            try (TreeWalk found = TreeWalk.forPath(objects, path, commit.getTree())) {
-                if (found != null && (found.getRawMode(0) & FileMode.TYPE_MASK) == FileMode.TYPE_FILE) {
-                    files.put(path, found.getObjectId(0));
+            try (TreeWalk entry = TreeWalk.forPath(objects, path, commit.getTree())) {
+                if (entry != null && (entry.getRawMode(0) & FileMode.TYPE_MASK) == FileMode.TYPE_FILE) {
+                    files.put(path, entry.getObjectId(0));
                 }
             }
         }
         return files;
     }
 
-    private Tip tip(FilterSpec filter) throws IOException {
-        try (Transport transport = connector.open(local)) {
+    private Tip fetchTip(FilterSpec filter) throws IOException {
+        try (Transport transport = connector.open(repository)) {
             transport.setDepth(1);
             try (FetchConnection connection = open(transport, filter)) {
                 Tip tip = settings.reference()
@@ -179,13 +180,13 @@ public final class ShallowFetch {
     }
 
     private void fetchObjects(List<ObjectId> ids) throws IOException {
-        try (Transport transport = connector.open(local);
+        try (Transport transport = connector.open(repository);
                 FetchConnection connection = open(transport, FetchFilter.smallFiles())) {
-            List<Ref> wanted = ids.stream()
+            List<Ref> requestedObjects = ids.stream()
                     .distinct()
                     .<Ref>map(id -> new ObjectIdRef.Unpeeled(Ref.Storage.NETWORK, id.name(), id))
                     .toList();
-            connection.fetch(monitor, wanted, Set.of());
+            connection.fetch(monitor, requestedObjects, Set.of());
         }
     }
 
@@ -195,9 +196,9 @@ public final class ShallowFetch {
         return transport.openFetch(List.of(settings.reference().listed()));
     }
 
-    private Tip updateRef(Tip tip, FetchFilter extent) throws IOException {
-        LocalClone.extent(local, extent);
-        RefUpdate update = local.updateRef(settings.reference().cloneRef());
+    private Tip updateRef(Tip tip, FetchFilter fetchFilter) throws IOException {
+        LocalClone.extent(repository, fetchFilter);
+        RefUpdate update = repository.updateRef(settings.reference().cloneRef());
         update.setNewObjectId(tip.commit());
         update.setForceUpdate(true);
         RefUpdate.Result result = update.update();

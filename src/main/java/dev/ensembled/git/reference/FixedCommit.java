@@ -51,7 +51,7 @@ public record FixedCommit(String name) implements Reference {
         return kind();
     }
 
-    /** The list of refs is not needed, so request a short one. */
+    /** Requests only HEAD, because the list of refs is not needed. */
     @Override
     public RefSpec listed() {
         return new RefSpec(Constants.HEAD);

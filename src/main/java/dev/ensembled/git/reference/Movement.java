@@ -27,8 +27,8 @@ public record Movement(boolean mustDescend, Optional<String> backwards, List<Str
         return new Movement(false, Optional.of(reason), List.of());
     }
 
-    static String moved(String tag, String from, Tip to) {
-        return "Tag \"" + tag + "\" was moved from commit " + from + " to commit "
-                + to.commit().name();
+    static String describeMovedTag(String tag, String oldCommit, Tip newTip) {
+        return "Tag \"" + tag + "\" was moved from commit " + oldCommit + " to commit "
+                + newTip.commit().name();
     }
 }

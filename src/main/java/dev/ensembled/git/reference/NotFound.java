@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
  * @param toDo what the user can do about it
  */
 public record NotFound(String what, String detail, String toDo) {
-    private static final int SHOWN = 10;
+    private static final int MAX_NAMES_SHOWN = 10;
 
     /** Lists the first few names, and counts the rest. */
     static String abbreviate(List<String> names) {
-        String rest = names.size() > SHOWN ? " and " + (names.size() - SHOWN) + " more" : "";
-        return names.stream().limit(SHOWN).collect(Collectors.joining(", ")) + rest;
+        String rest = names.size() > MAX_NAMES_SHOWN ? " and " + (names.size() - MAX_NAMES_SHOWN) + " more" : "";
+        return names.stream().limit(MAX_NAMES_SHOWN).collect(Collectors.joining(", ")) + rest;
     }
 }

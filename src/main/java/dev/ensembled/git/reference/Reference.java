@@ -22,8 +22,9 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
     String name();
 
     /**
-     * The part of a source's identity that is recorded with each ensemble. It differs between kinds and names, because an
-     * ensemble that is absent from another reference must not be removed (docs/invariants.md, rule 9).
+     * Returns this reference's part of the source identity, which is recorded with each ensemble. Each kind and name
+     * yields a different value, so that switching to another reference does not remove the ensembles that are missing
+     * there (docs/invariants.md, rule 9).
      */
     String origin();
 
@@ -58,7 +59,7 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
     }
 
     /** Notes for the user about the commit that is being followed. */
-    default List<String> notes(Tip followed) {
+    default List<String> notes(Tip followedTip) {
         return List.of();
     }
 
@@ -75,7 +76,7 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
         return text();
     }
 
-    /** The reference for messages, such as {@code branch "main"}. */
+    /** Formats the reference for use in messages, for example {@code branch "main"}. */
     default String text() {
         return kind() + " \"" + name() + "\"";
     }

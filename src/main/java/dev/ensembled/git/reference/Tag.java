@@ -61,7 +61,7 @@ public record Tag(String name) implements Reference {
 
     @Override
     public Movement movement(String commit, Optional<String> tag, Tip next) {
-        return Movement.forward(List.of(Movement.moved(name, commit, next)));
+        return Movement.forward(List.of(Movement.describeMovedTag(name, commit, next)));
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.semver4j.range.RangeListFactory;
  * different build metadata), the lexicographically last one wins. Prereleases match only an alternative that names a
  * prerelease ({@code >=1.0.0-0}).
  *
- * @param name the {@link #normalized} range
+ * @param name the {@link #normalize} range
  */
 public record VersionRange(String name) implements Reference {
     private static final String NUMBER = "(?:0|[1-9]\\d{0,8}|[xX*])";
@@ -35,13 +35,13 @@ public record VersionRange(String name) implements Reference {
 
     /** Validates the whole range, because the library silently skips parts that it does not understand. */
     public VersionRange {
-        String given = name;
-        name = name.length() > MAX_LENGTH ? "" : normalized(name);
+        String originalRange = name;
+        name = name.length() > MAX_LENGTH ? "" : normalize(name);
         if (!RANGE.matcher(name).matches()
                 || alternatives(name).stream().anyMatch(range -> range.get().isEmpty())) {
             throw new IllegalArgumentException(
                     "invalid range of versions \""
-                            + given.substring(0, Math.min(given.length(), MAX_LENGTH))
+                            + originalRange.substring(0, Math.min(originalRange.length(), MAX_LENGTH))
                             + "\": expected a range such as \">=1.2.0 <2.0.0\", \"~1.4\", \"^1.2.3\" or \"1.x\"; alternatives are"
                             + " separated by ||, and prereleases are included by a range that names one, such as \">=1.2.0-0\"");
         }
@@ -75,7 +75,7 @@ public record VersionRange(String name) implements Reference {
         return refs.stream()
                 .filter(ref -> ref.getName().startsWith(Constants.R_TAGS) && ref.getObjectId() != null)
                 .map(Tip::of)
-                .flatMap(tip -> version(tip.tag().orElseThrow()).map(version -> new Tagged(version, tip)).stream())
+                .flatMap(tip -> parseVersion(tip.tag().orElseThrow()).map(version -> new Tagged(version, tip)).stream())
                 .filter(tagged -> alternatives.stream().anyMatch(range -> range.isSatisfiedBy(tagged.version())))
                 .max(ORDER)
                 .map(Tagged::tip);
@@ -85,7 +85,7 @@ public record VersionRange(String name) implements Reference {
     public NotFound notFound(Collection<String> refs) {
         String what = "No tag with a version in the range \"" + name + "\" found";
         List<String> versions = Reference.below(Constants.R_TAGS, refs).stream()
-                .flatMap(tag -> version(tag).stream())
+                .flatMap(tag -> parseVersion(tag).stream())
                 .sorted(Comparator.reverseOrder())
                 .map(Semver::getVersion)
                 .distinct()
@@ -105,26 +105,28 @@ public record VersionRange(String name) implements Reference {
 
     @Override
     public Movement movement(String commit, Optional<String> tag, Tip next) {
-        Optional<Semver> before = tag.flatMap(VersionRange::version);
+        Optional<Semver> previousVersion = tag.flatMap(VersionRange::parseVersion);
         String nextTag = next.tag().orElseThrow();
-        int direction = before.map(version(nextTag).orElseThrow()::compareTo).orElse(1);
+        int direction = previousVersion
+                .map(parseVersion(nextTag).orElseThrow()::compareTo)
+                .orElse(1);
         if (direction < 0) {
             return Movement.back("the highest version in the range \"" + name + "\" is now that of tag \"" + nextTag
                     + "\" at commit " + next.commit().name() + ", which is lower than that of tag \""
                     + tag.orElseThrow() + "\", accepted last at commit " + commit);
         }
-        return Movement.forward(direction == 0 ? List.of(Movement.moved(nextTag, commit, next)) : List.of());
+        return Movement.forward(direction == 0 ? List.of(Movement.describeMovedTag(nextTag, commit, next)) : List.of());
     }
 
     @Override
-    public List<String> notes(Tip followed) {
-        return followed.tag().stream()
+    public List<String> notes(Tip followedTip) {
+        return followedTip.tag().stream()
                 .map(tag -> "Tag \"" + tag + "\" is followed, the highest version in the range \"" + name + "\"")
                 .toList();
     }
 
     /** Collapses spaces, removes them after operators, and replaces the commas that Flux allows with spaces. */
-    private static String normalized(String text) {
+    private static String normalize(String text) {
         return text.replaceAll("\\|\\|", " || ")
                 .replaceAll("[\\s,]+", " ")
                 .replaceAll("([<>=~^]) (?=[^<>=~^|-])", "$1")
@@ -139,7 +141,7 @@ public record VersionRange(String name) implements Reference {
                 .toList();
     }
 
-    private static Optional<Semver> version(String tag) {
+    private static Optional<Semver> parseVersion(String tag) {
         return Optional.ofNullable(Semver.parse(tag));
     }
 

@@ -33,8 +33,9 @@ public final class Credentials extends CredentialsProvider {
         if (!url.isHttp()) {
             return new Credentials(url, RemoteUrl.DEFAULT_USER, Optional.empty());
         }
-        Optional<String> username = text("username", settings.files().username());
-        Optional<String> password = text("password or token", settings.files().password());
+        Optional<String> username = readText("username", settings.files().username());
+        Optional<String> password =
+                readText("password or token", settings.files().password());
         password.ifPresent(secret -> Redaction.learn(username.orElse(RemoteUrl.DEFAULT_USER), secret));
         if (url.isPlainHttp() && (username.isPresent() || password.isPresent())) {
             throw new ExplainedException(
@@ -42,8 +43,8 @@ public final class Credentials extends CredentialsProvider {
                             + " uses plain HTTP; credentials are never sent unencrypted",
                     "Use an https URL, or remove the credential files.");
         }
-        Optional<Login> obtained = obtained(settings);
-        if (obtained.isEmpty()) {
+        Optional<Login> login = obtainLogin(settings);
+        if (login.isEmpty()) {
             return new Credentials(url, username.orElse(RemoteUrl.DEFAULT_USER), password);
         }
         if (username.isPresent() || password.isPresent()) {
@@ -52,15 +53,15 @@ public final class Credentials extends CredentialsProvider {
                     "Remove either the files username and password, or app-id and private-key.pem.");
         }
         return new Credentials(
-                url, obtained.get().username(), Optional.of(obtained.get().password()));
+                url, login.get().username(), Optional.of(login.get().password()));
     }
 
-    private static Optional<Login> obtained(GitSettings settings) throws ExplainedException {
+    private static Optional<Login> obtainLogin(GitSettings settings) throws ExplainedException {
         Optional<ObtainedCredentials> source = settings.files().obtained();
         return source.isPresent() ? source.get().current() : Optional.empty();
     }
 
-    private static Optional<String> text(String what, Optional<Path> file) throws ExplainedException {
+    private static Optional<String> readText(String what, Optional<Path> file) throws ExplainedException {
         return file.isPresent() ? new MountedFile(what, file.get()).text() : Optional.empty();
     }
 
@@ -86,7 +87,7 @@ public final class Credentials extends CredentialsProvider {
 
     @Override
     public boolean get(URIish uri, CredentialItem... items) {
-        boolean trusted = url.isHttp() && sameOrigin(uri);
+        boolean trusted = url.isHttp() && isSameOrigin(uri);
         for (CredentialItem item : items) {
             if (!fill(item, trusted)) {
                 return false;
@@ -95,7 +96,7 @@ public final class Credentials extends CredentialsProvider {
         return true;
     }
 
-    private boolean sameOrigin(URIish other) {
+    private boolean isSameOrigin(URIish other) {
         try {
             return url.sameOrigin(new URI(other.setUser(null).setPass(null).toPrivateString()));
         } catch (URISyntaxException e) {

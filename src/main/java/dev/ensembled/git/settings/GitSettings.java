@@ -44,7 +44,7 @@ public record GitSettings(
         Objects.requireNonNull(files, "files");
         Objects.requireNonNull(cacheDirectory, "cacheDirectory");
         Objects.requireNonNull(signatures, "signatures");
-        path = normalized(path);
+        path = normalizePath(path);
         requireAtLeastASecond("fetch interval", interval);
         requireAtLeastASecond("fetch timeout", timeout);
         if (url.isSsh()) {
@@ -69,8 +69,8 @@ public record GitSettings(
     }
 
     /** Returns a copy with a different signature policy. */
-    public GitSettings with(SignaturePolicy required) {
-        return new GitSettings(url, reference, allowRewrite, path, interval, timeout, files, cacheDirectory, required);
+    public GitSettings with(SignaturePolicy policy) {
+        return new GitSettings(url, reference, allowRewrite, path, interval, timeout, files, cacheDirectory, policy);
     }
 
     /**
@@ -100,17 +100,18 @@ public record GitSettings(
                 files.certificateAuthorities(), url.isPlainHttp() ? http.withoutClientCertificate() : http);
     }
 
-    private static String normalized(String path) {
-        String trimmed = Objects.requireNonNull(path, "path").strip();
-        String plain = trimmed.equals(".") || trimmed.equals("./") ? "" : trimmed.replaceAll("^\\./|/+$", "");
-        boolean clean = plain.isEmpty()
-                || Arrays.stream(plain.split("/", -1))
+    private static String normalizePath(String path) {
+        String trimmedPath = Objects.requireNonNull(path, "path").strip();
+        String normalizedPath =
+                trimmedPath.equals(".") || trimmedPath.equals("./") ? "" : trimmedPath.replaceAll("^\\./|/+$", "");
+        boolean valid = normalizedPath.isEmpty()
+                || Arrays.stream(normalizedPath.split("/", -1))
                         .noneMatch(segment -> segment.isEmpty() || segment.equals(".") || segment.equals(".."));
         require(
-                clean,
+                valid,
                 "invalid path \"" + path
                         + "\": expected a path relative to the root of the repository, such as \"clusters/prod\"");
-        return plain;
+        return normalizedPath;
     }
 
     private static void requireAtLeastASecond(String what, Duration value) {

@@ -26,7 +26,7 @@ public final class RemoteUrl {
     private static final Set<String> SCHEMES = Set.of("file", "https", "http", "ssh");
     private static final Pattern FULL = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*)://([^/?#]*)(.*)", Pattern.DOTALL);
     private static final Pattern SHORT_FILE = Pattern.compile("file:(/[^/].*)", Pattern.CASE_INSENSITIVE);
-    private static final Pattern LIKE_SCP = Pattern.compile("(?:git@)?([\\w.-]+):(?!/)([\\w./~-]+)");
+    private static final Pattern SCP_STYLE = Pattern.compile("(?:git@)?([\\w.-]+):(?!/)([\\w./~-]+)");
     private static final Pattern AUTHORITY =
             Pattern.compile("([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?");
     private static final Pattern SSH_USER = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,63}");
@@ -54,34 +54,35 @@ public final class RemoteUrl {
      * @throws IllegalArgumentException if the text is not a URL, has an unsupported scheme, or may contain a secret;
      *     the message says how to correct it
      */
-    public static RemoteUrl of(String given) {
-        String text = given.strip();
+    public static RemoteUrl of(String url) {
+        String text = url.strip();
         Matcher shortFile = SHORT_FILE.matcher(text);
         if (shortFile.matches()) {
-            return file(shortFile.group(1));
+            return parseFileUrl(shortFile.group(1));
         }
-        Matcher full = FULL.matcher(text);
-        if (!full.matches()) {
-            throw likeScp(text);
+        Matcher fullUrl = FULL.matcher(text);
+        if (!fullUrl.matches()) {
+            throw missingSchemeError(text);
         }
-        String scheme = full.group(1).toLowerCase(Locale.ROOT);
+        String scheme = fullUrl.group(1).toLowerCase(Locale.ROOT);
         require(SCHEMES.contains(scheme), "must start with file:, https:, http: or ssh:, " + EXAMPLE);
         return scheme.equals("file")
-                ? file(full.group(2) + full.group(3))
-                : network(scheme, full.group(2), full.group(3));
+                ? parseFileUrl(fullUrl.group(2) + fullUrl.group(3))
+                : parseNetworkUrl(scheme, fullUrl.group(2), fullUrl.group(3));
     }
 
     private static final String EXAMPLE = "for example \"https://host/team/repository.git\"";
 
-    private static IllegalArgumentException likeScp(String text) {
-        Matcher likeScp = LIKE_SCP.matcher(text);
-        return likeScp.matches()
-                ? invalid("has no scheme: write \"ssh://git@" + likeScp.group(1) + "/" + likeScp.group(2) + "\"")
-                : invalid("must start with file:, https:, http: or ssh:, " + EXAMPLE
+    private static IllegalArgumentException missingSchemeError(String text) {
+        Matcher scpStyle = SCP_STYLE.matcher(text);
+        return scpStyle.matches()
+                ? invalidUrlError(
+                        "has no scheme: write \"ssh://git@" + scpStyle.group(1) + "/" + scpStyle.group(2) + "\"")
+                : invalidUrlError("must start with file:, https:, http: or ssh:, " + EXAMPLE
                         + "; instead of the scp-like form, write \"ssh://git@HOST/PATH\"");
     }
 
-    private static RemoteUrl file(String path) {
+    private static RemoteUrl parseFileUrl(String path) {
         require(
                 path.startsWith("/"),
                 "has a host in a file: URL: use three slashes, for example \"file:///srv/config.git\"");
@@ -93,16 +94,16 @@ public final class RemoteUrl {
         return new RemoteUrl("file", Optional.empty(), "", -1, path);
     }
 
-    private static RemoteUrl network(String scheme, String authority, String rest) {
-        int at = authority.lastIndexOf('@');
-        Optional<String> user = at < 0 ? Optional.empty() : Optional.of(authority.substring(0, at));
+    private static RemoteUrl parseNetworkUrl(String scheme, String authority, String rest) {
+        int atIndex = authority.lastIndexOf('@');
+        Optional<String> user = atIndex < 0 ? Optional.empty() : Optional.of(authority.substring(0, atIndex));
         requireNoSecret(scheme, user);
         requirePath(rest);
         require(
                 !ILLEGAL_CHARACTER.matcher(authority + rest).find()
                         && !BAD_ESCAPE.matcher(rest).find(),
                 "contains white space, a backslash or another character that is not valid in a URL");
-        Matcher server = AUTHORITY.matcher(authority.substring(at + 1));
+        Matcher server = AUTHORITY.matcher(authority.substring(atIndex + 1));
         require(server.matches(), "has no host or an invalid port; expected a URL, " + EXAMPLE);
         int port = Optional.ofNullable(server.group(2)).map(Integer::parseInt).orElse(-1);
         require(port <= MAX_PORT, "has an invalid port");
@@ -131,12 +132,12 @@ public final class RemoteUrl {
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw invalid(message);
+            throw invalidUrlError(message);
         }
     }
 
     /** The message must not quote the URL: in a malformed URL, any part may be a secret. */
-    private static IllegalArgumentException invalid(String message) {
+    private static IllegalArgumentException invalidUrlError(String message) {
         return new IllegalArgumentException("the Git URL (ENSEMBLED_GIT_URI, or uri of a source) " + message);
     }
 

@@ -46,24 +46,24 @@ record AllowedSigner(
 
     /** Parses a file. An invalid line is an error rather than skipped, because it might restrict a key. */
     static List<AllowedSigner> read(KeyFile file) throws ExplainedException {
-        List<AllowedSigner> all = new ArrayList<>();
-        int number = 0;
+        List<AllowedSigner> signers = new ArrayList<>();
+        int lineNumber = 0;
         for (String line :
                 new String(file.content(), StandardCharsets.UTF_8).lines().toList()) {
-            number++;
+            lineNumber++;
             if (line.isBlank() || line.strip().startsWith("#")) {
                 continue;
             }
             try {
-                all.add(parse(line.strip()));
+                signers.add(parse(line.strip()));
             } catch (IllegalArgumentException | DateTimeException e) {
-                throw file.invalid(
-                        "has an invalid line " + number + ": " + e.getMessage(),
+                throw file.invalidFileError(
+                        "has an invalid line " + lineNumber + ": " + e.getMessage(),
                         "Each line must have the form \"PRINCIPALS [OPTIONS] TYPE KEY\" (ssh-keygen(1), ALLOWED SIGNERS),"
                                 + " such as \"alice@example.org namespaces=\\\"git\\\" ssh-ed25519 AAAA...\".");
             }
         }
-        return all;
+        return signers;
     }
 
     static AllowedSigner parse(String line) {
@@ -71,24 +71,24 @@ record AllowedSigner(
         require(parts.matches(), "expected principals and a key");
         SshPatterns principals = SshPatterns.of(parts.group(1).replace("\"", ""));
         String rest = parts.group(2);
-        Optional<SshPublicKeyText> key = SshPublicKeyText.at(rest);
+        Optional<SshPublicKeyText> key = SshPublicKeyText.parseLeading(rest);
         Map<String, String> options = Map.of();
         if (key.isEmpty()) {
-            Matcher split = OPTIONS.matcher(rest);
-            key = split.matches() ? SshPublicKeyText.at(split.group(2)) : Optional.empty();
+            Matcher optionsMatcher = OPTIONS.matcher(rest);
+            key = optionsMatcher.matches() ? SshPublicKeyText.parseLeading(optionsMatcher.group(2)) : Optional.empty();
             require(key.isPresent(), "no public key found");
-            options = options(split.group(1));
+            options = parseOptions(optionsMatcher.group(1));
         }
         return new AllowedSigner(
                 principals,
                 options.containsKey("cert-authority"),
                 Optional.ofNullable(options.get("namespaces")).map(SshPatterns::of),
-                Optional.ofNullable(options.get("valid-after")).map(AllowedSigner::time),
-                Optional.ofNullable(options.get("valid-before")).map(AllowedSigner::time),
+                Optional.ofNullable(options.get("valid-after")).map(AllowedSigner::parseTime),
+                Optional.ofNullable(options.get("valid-before")).map(AllowedSigner::parseTime),
                 key.get());
     }
 
-    private static Map<String, String> options(String text) {
+    private static Map<String, String> parseOptions(String text) {
         Map<String, String> options = new HashMap<>();
         for (Matcher option = OPTION.matcher(text); option.find(); ) {
             String name = option.group(1).toLowerCase(Locale.ROOT);
@@ -104,14 +104,17 @@ record AllowedSigner(
         return options;
     }
 
-    /** {@code YYYYMMDD}, {@code YYYYMMDDHHMM} or {@code YYYYMMDDHHMMSS}, with or without {@code Z}; always in UTC. */
-    private static Instant time(String text) {
+    /**
+     * Parses a UTC time in the format {@code YYYYMMDD}, {@code YYYYMMDDHHMM} or {@code YYYYMMDDHHMMSS}, with an
+     * optional {@code Z} suffix.
+     */
+    private static Instant parseTime(String text) {
         String digits = text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
         require(
                 digits.matches("\\d{8}|\\d{12}|\\d{14}"),
                 "invalid time \"" + text + "\": expected YYYYMMDD, YYYYMMDDHHMM or YYYYMMDDHHMMSS");
-        String complete = digits + "00000000000000".substring(digits.length());
-        return LocalDateTime.parse(complete, TIME).toInstant(ZoneOffset.UTC);
+        String paddedDigits = digits + "00000000000000".substring(digits.length());
+        return LocalDateTime.parse(paddedDigits, TIME).toInstant(ZoneOffset.UTC);
     }
 
     private static void require(boolean condition, String message) {

@@ -15,7 +15,7 @@ public record KeyFile(String name, byte[] content) {
         Objects.requireNonNull(content, "content");
     }
 
-    ExplainedException invalid(String problem, String toDo) {
+    ExplainedException invalidFileError(String problem, String toDo) {
         return new ExplainedException("The file " + name + " with trusted keys " + problem, toDo);
     }
 }

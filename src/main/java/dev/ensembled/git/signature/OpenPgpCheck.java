@@ -30,7 +30,7 @@ record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
             throw new SignatureRejectedException(Reason.UNKNOWN_KEY, "OpenPGP key " + signature.keyName());
         }
         List<OpenPGPComponentKey> signers = candidates.stream()
-                .filter(key -> signature.isBy(key.getPGPPublicKey(), object.payload()))
+                .filter(key -> signature.isSignedBy(key.getPGPPublicKey(), object.payload()))
                 .toList();
         if (signers.isEmpty()) {
             throw new SignatureRejectedException(
@@ -39,14 +39,14 @@ record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
         return checkKey(signature, signers);
     }
 
-    /** The same key may be mounted twice. A revocation in either file applies. */
+    /** Checks every copy of the signing key, because it may be mounted twice. A revocation in either file applies. */
     private Verdict.Verified checkKey(OpenPgpSignature signature, List<OpenPGPComponentKey> signers)
             throws SignatureRejectedException {
-        List<Verdict.Verified> verified = new ArrayList<>();
+        List<Verdict.Verified> verdicts = new ArrayList<>();
         SignatureRejectedException rejection = null;
         for (OpenPGPComponentKey key : signers) {
             try {
-                verified.add(checkKey(signature, key));
+                verdicts.add(checkKey(signature, key));
             } catch (SignatureRejectedException e) {
                 if (e.reason() == Reason.REVOKED_KEY) {
                     throw e;
@@ -54,16 +54,16 @@ record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
                 rejection = e;
             }
         }
-        if (verified.isEmpty() && rejection != null) {
+        if (verdicts.isEmpty() && rejection != null) {
             throw rejection;
         }
-        return verified.get(0);
+        return verdicts.get(0);
     }
 
     private Verdict.Verified checkKey(OpenPgpSignature signature, OpenPGPComponentKey key)
             throws SignatureRejectedException {
         String name = name(key);
-        if (OpenPgpRevocation.applies(key)) {
+        if (OpenPgpRevocation.isRevoked(key)) {
             throw new SignatureRejectedException(Reason.REVOKED_KEY, name);
         }
         if (!new OpenPGPDefaultPolicy().isAcceptablePublicKey(key.getPGPPublicKey())) {
@@ -105,7 +105,7 @@ record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
         }
     }
 
-    /** Checks the self-signatures, the signature of a signing subkey over its primary key, and their algorithms. */
+    /** Checks the self-signatures, a signing subkey's back-signature, and the algorithms that they use. */
     private void requireBound(OpenPGPComponentKey key, String name) throws SignatureRejectedException {
         if (!key.isBoundAt(Date.from(now))) {
             throw new SignatureRejectedException(

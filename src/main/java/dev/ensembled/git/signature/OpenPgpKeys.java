@@ -28,21 +28,21 @@ record OpenPgpKeys(List<OpenPGPCertificate> certificates) {
     }
 
     static OpenPgpKeys read(List<KeyFile> files) throws ExplainedException {
-        List<OpenPGPCertificate> all = new ArrayList<>();
+        List<OpenPGPCertificate> parsedCertificates = new ArrayList<>();
         for (KeyFile file : files) {
-            int before = all.size();
-            for (InputStream block : blocks(file)) {
-                readBlock(file, block, all);
+            int previousCount = parsedCertificates.size();
+            for (InputStream block : splitIntoBlocks(file)) {
+                readBlock(file, block, parsedCertificates);
             }
-            if (all.size() == before) {
-                throw file.invalid("contains no OpenPGP public key", EXPORT);
+            if (parsedCertificates.size() == previousCount) {
+                throw file.invalidFileError("contains no OpenPGP public key", EXPORT);
             }
         }
-        return new OpenPgpKeys(all);
+        return new OpenPgpKeys(parsedCertificates);
     }
 
-    /** A file is either binary, or has one or more armored blocks. */
-    private static List<InputStream> blocks(KeyFile file) throws ExplainedException {
+    /** Splits a file into blocks. A file is either binary or contains one or more ASCII-armored blocks. */
+    private static List<InputStream> splitIntoBlocks(KeyFile file) throws ExplainedException {
         String text = new String(file.content(), StandardCharsets.ISO_8859_1);
         int begin = text.indexOf(BEGIN);
         if (begin < 0) {
@@ -56,40 +56,40 @@ record OpenPgpKeys(List<OpenPGPCertificate> certificates) {
                 blocks.add(
                         new ArmoredInputStream(new ByteArrayInputStream(block.getBytes(StandardCharsets.ISO_8859_1))));
             } catch (IOException e) {
-                throw unreadable(file, e);
+                throw unreadableFileError(file, e);
             }
             begin = next;
         }
         return blocks;
     }
 
-    private static void readBlock(KeyFile file, InputStream block, List<OpenPGPCertificate> all)
+    private static void readBlock(KeyFile file, InputStream block, List<OpenPGPCertificate> parsedCertificates)
             throws ExplainedException {
         BcOpenPGPImplementation library = new BcOpenPGPImplementation();
         try {
             BcPGPObjectFactory objects = new BcPGPObjectFactory(block);
-            for (Object found = objects.nextObject(); found != null; found = objects.nextObject()) {
-                if (found instanceof PGPSecretKeyRing) {
-                    throw file.invalid(
+            for (Object pgpObject = objects.nextObject(); pgpObject != null; pgpObject = objects.nextObject()) {
+                if (pgpObject instanceof PGPSecretKeyRing) {
+                    throw file.invalidFileError(
                             "contains a private key, which does not belong here",
                             "Remove it from the cluster, treat it as compromised, and mount the public key: " + EXPORT);
                 }
-                if (!(found instanceof PGPPublicKeyRing ring)) {
-                    throw file.invalid("contains something other than OpenPGP public keys", EXPORT);
+                if (!(pgpObject instanceof PGPPublicKeyRing ring)) {
+                    throw file.invalidFileError("contains something other than OpenPGP public keys", EXPORT);
                 }
-                if (all.size() >= MAX_KEYS) {
-                    throw file.invalid(
+                if (parsedCertificates.size() >= MAX_KEYS) {
+                    throw file.invalidFileError(
                             "has more keys than the maximum of " + MAX_KEYS, "Mount only the keys of signers.");
                 }
-                all.add(new OpenPGPCertificate(ring, library, new OpenPGPDefaultPolicy()));
+                parsedCertificates.add(new OpenPGPCertificate(ring, library, new OpenPGPDefaultPolicy()));
             }
         } catch (IOException | RuntimeException e) {
-            throw unreadable(file, e);
+            throw unreadableFileError(file, e);
         }
     }
 
-    private static ExplainedException unreadable(KeyFile file, Exception cause) {
-        return file.invalid(
+    private static ExplainedException unreadableFileError(KeyFile file, Exception cause) {
+        return file.invalidFileError(
                 "cannot be read as OpenPGP public keys: " + DisplayText.oneLine(String.valueOf(cause.getMessage())),
                 EXPORT);
     }

@@ -18,7 +18,7 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 final class OpenPgpRevocation {
     private OpenPgpRevocation() {}
 
-    static boolean applies(OpenPGPComponentKey key) {
+    static boolean isRevoked(OpenPGPComponentKey key) {
         PGPPublicKey primary = key.getCertificate().getPrimaryKey().getPGPPublicKey();
         return hasRevocation(primary, primary, PGPSignature.KEY_REVOCATION)
                 || (!key.isPrimaryKey()
@@ -26,8 +26,8 @@ final class OpenPgpRevocation {
     }
 
     private static boolean hasRevocation(PGPPublicKey primary, PGPPublicKey target, int type) {
-        for (Iterator<PGPSignature> found = target.getSignaturesOfType(type); found.hasNext(); ) {
-            PGPSignature revocation = found.next();
+        for (Iterator<PGPSignature> revocations = target.getSignaturesOfType(type); revocations.hasNext(); ) {
+            PGPSignature revocation = revocations.next();
             boolean selfRevocation =
                     revocation.getKeyIdentifiers().isEmpty() || revocation.hasKeyIdentifier(primary.getKeyIdentifier());
             if (selfRevocation ? isSignedBy(primary, target, revocation) : isRevoker(primary, revocation)) {
@@ -49,11 +49,13 @@ final class OpenPgpRevocation {
     }
 
     private static boolean isRevoker(PGPPublicKey primary, PGPSignature revocation) {
-        for (Iterator<PGPSignature> all = primary.getSignatures(); all.hasNext(); ) {
-            PGPSignature self = all.next();
-            boolean designated = self.getHashedSubPackets() != null
-                    && Arrays.stream(self.getHashedSubPackets().getSubpackets(SignatureSubpacketTags.REVOCATION_KEY))
-                            .map(OpenPgpRevocation::revoker)
+        for (Iterator<PGPSignature> signatures = primary.getSignatures(); signatures.hasNext(); ) {
+            PGPSignature selfSignature = signatures.next();
+            boolean designated = selfSignature.getHashedSubPackets() != null
+                    && Arrays.stream(selfSignature
+                                    .getHashedSubPackets()
+                                    .getSubpackets(SignatureSubpacketTags.REVOCATION_KEY))
+                            .map(OpenPgpRevocation::parseRevoker)
                             .anyMatch(revoker -> KeyIdentifier.matches(revocation.getKeyIdentifiers(), revoker, true));
             if (designated) {
                 return true;
@@ -63,7 +65,7 @@ final class OpenPgpRevocation {
     }
 
     /** The subpacket has one byte for the class, one for the algorithm, and then the fingerprint. */
-    private static KeyIdentifier revoker(SignatureSubpacket subpacket) {
+    private static KeyIdentifier parseRevoker(SignatureSubpacket subpacket) {
         byte[] data = subpacket.getData();
         return new KeyIdentifier(Arrays.copyOfRange(data, Math.min(2, data.length), data.length));
     }

@@ -27,7 +27,7 @@ record OpenPgpSignature(PGPSignature packet) {
     private static final OpenPGPPolicy POLICY = new OpenPGPDefaultPolicy();
 
     static OpenPgpSignature parse(String armored) throws SignatureRejectedException {
-        PGPSignature packet = single(armored);
+        PGPSignature packet = readSingleSignature(armored);
         if (packet.getSignatureType() != PGPSignature.BINARY_DOCUMENT) {
             throw new SignatureRejectedException(
                     Reason.UNSUPPORTED,
@@ -40,26 +40,26 @@ record OpenPgpSignature(PGPSignature packet) {
         }
         if (!POLICY.isAcceptableDocumentSignatureHashAlgorithm(packet.getHashAlgorithm(), packet.getCreationTime())) {
             throw new SignatureRejectedException(
-                    Reason.WEAK_ALGORITHM, "hash algorithm " + hash(packet.getHashAlgorithm()));
+                    Reason.WEAK_ALGORITHM, "hash algorithm " + hashAlgorithmName(packet.getHashAlgorithm()));
         }
         rejectUnknownCriticalParts(packet);
         return new OpenPgpSignature(packet);
     }
 
-    private static PGPSignature single(String armored) throws SignatureRejectedException {
+    private static PGPSignature readSingleSignature(String armored) throws SignatureRejectedException {
         byte[] bytes = armored.getBytes(StandardCharsets.ISO_8859_1);
         try (ArmoredInputStream in = new ArmoredInputStream(new ByteArrayInputStream(bytes))) {
             BcPGPObjectFactory objects = new BcPGPObjectFactory(in);
-            Object first = objects.nextObject();
-            if (!(first instanceof PGPSignatureList found)) {
+            Object firstObject = objects.nextObject();
+            if (!(firstObject instanceof PGPSignatureList signatures)) {
                 throw new SignatureRejectedException(
                         Reason.MALFORMED, "the OpenPGP block does not begin with a signature");
             }
-            if (found.size() != 1 || objects.nextObject() != null) {
+            if (signatures.size() != 1 || objects.nextObject() != null) {
                 throw new SignatureRejectedException(
                         Reason.MALFORMED, "the OpenPGP block has more than one signature, or other data");
             }
-            return found.get(0);
+            return signatures.get(0);
         } catch (IOException e) {
             throw new SignatureRejectedException(
                     Reason.MALFORMED, "the OpenPGP block cannot be read: " + e.getMessage());
@@ -74,15 +74,15 @@ record OpenPgpSignature(PGPSignature packet) {
                         Reason.UNSUPPORTED, "it has the critical notation \"" + notation.getNotationName() + "\"");
             }
         }
-        for (SignatureSubpacket part : packet.getHashedSubPackets().toArray()) {
-            if (part.isCritical() && part.getClass().equals(SignatureSubpacket.class)) {
+        for (SignatureSubpacket subpacket : packet.getHashedSubPackets().toArray()) {
+            if (subpacket.isCritical() && subpacket.getClass().equals(SignatureSubpacket.class)) {
                 throw new SignatureRejectedException(
-                        Reason.UNSUPPORTED, "it has a critical subpacket of type " + part.getType());
+                        Reason.UNSUPPORTED, "it has a critical subpacket of type " + subpacket.getType());
             }
         }
     }
 
-    private static String hash(int algorithm) {
+    private static String hashAlgorithmName(int algorithm) {
         return switch (algorithm) {
             case HashAlgorithmTags.MD5 -> "MD5";
             case HashAlgorithmTags.SHA1 -> "SHA-1";
@@ -92,7 +92,7 @@ record OpenPgpSignature(PGPSignature packet) {
     }
 
     /** Whether the key made this signature over the payload. */
-    boolean isBy(PGPPublicKey key, byte[] payload) {
+    boolean isSignedBy(PGPPublicKey key, byte[] payload) {
         try {
             packet.init(new BcPGPContentVerifierBuilderProvider(), key);
             packet.update(payload);
@@ -117,14 +117,14 @@ record OpenPgpSignature(PGPSignature packet) {
 
     /** Names the signing key by its fingerprint if the signature includes it, otherwise by its key id. */
     String keyName() {
-        List<KeyIdentifier> named = packet.getKeyIdentifiers();
-        return named.stream()
+        List<KeyIdentifier> keyIdentifiers = packet.getKeyIdentifiers();
+        return keyIdentifiers.stream()
                 .map(KeyIdentifier::getFingerprint)
                 .filter(fingerprint -> fingerprint != null)
                 .findFirst()
                 .map(fingerprint -> Hex.toHexString(fingerprint).toUpperCase(Locale.ROOT))
-                .orElseGet(() -> named.isEmpty()
+                .orElseGet(() -> keyIdentifiers.isEmpty()
                         ? "a key that the signature does not name"
-                        : String.format("%016X", named.get(0).getKeyId()));
+                        : String.format("%016X", keyIdentifiers.get(0).getKeyId()));
     }
 }

@@ -1,6 +1,6 @@
 package dev.ensembled.git.signature;
 
-/** Why a signature is rejected. Each reason has its own message, because different people must act on them. */
+/** Why a signature is rejected. Each reason has its own message, because each needs action from a different user. */
 public enum Reason {
     UNSIGNED(
             "is unsigned",
@@ -46,7 +46,7 @@ public enum Reason {
         this.toDo = toDo;
     }
 
-    /** The predicate of a sentence about the object, such as "is unsigned". */
+    /** Returns a phrase that completes a sentence about the object, such as "is unsigned". */
     public String phrase() {
         return phrase;
     }

@@ -65,8 +65,8 @@ public final class SignatureGate {
         TrustedKeys keys = new SignerDirectory(settings.signatures().signers()).read();
         byte[] content = objects.open(tag, Constants.OBJ_TAG).getCachedBytes(MAX_OBJECT_BYTES);
         Verified signer = requireVerified(subject, SignatureCheck.ofTag(content, keys, Instant.now()));
-        String expected = "object " + commit.name() + "\ntype commit\ntag " + name + "\n";
-        if (!new String(content, StandardCharsets.UTF_8).startsWith(expected)) {
+        String expectedHeader = "object " + commit.name() + "\ntype commit\ntag " + name + "\n";
+        if (!new String(content, StandardCharsets.UTF_8).startsWith(expectedHeader)) {
             throw rejection(
                     subject,
                     new Refused(
@@ -87,13 +87,13 @@ public final class SignatureGate {
         return new ExplainedException(
                 subject + " of " + settings.url() + " is refused: it "
                         + refused.reason().phrase() + " (" + refused.detail() + ")",
-                toDo(refused.reason()) + " Trusted keys are read from "
+                adviceFor(refused.reason()) + " Trusted keys are read from "
                         + settings.signatures().signers() + ". The last good commit stays in force.");
     }
 
-    private String toDo(Reason reason) {
-        boolean sign = reason == Reason.UNSIGNED || reason == Reason.MALFORMED;
-        return sign && settings.signatures().required() == Required.TAG
+    private String adviceFor(Reason reason) {
+        boolean needsSigning = reason == Reason.UNSIGNED || reason == Reason.MALFORMED;
+        return needsSigning && settings.signatures().required() == Required.TAG
                 ? "Sign the tag (\"git tag --sign --force NAME COMMIT\") and push it."
                 : reason.toDo();
     }

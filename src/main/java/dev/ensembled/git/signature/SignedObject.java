@@ -48,35 +48,35 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
     static SignedObject ofCommit(byte[] content) throws SignatureRejectedException {
         ByteArrayOutputStream payload = new ByteArrayOutputStream(content.length);
         ByteArrayOutputStream signature = new ByteArrayOutputStream();
-        int signatures = 0;
+        int signatureCount = 0;
         boolean inSignature = false;
-        boolean inOther = false;
+        boolean inOtherSignature = false;
         int start = 0;
         while (start < content.length && content[start] != '\n') {
             int end = lineEnd(content, start);
-            boolean continued = content[start] == ' ';
-            if (!continued) {
+            boolean continuationLine = content[start] == ' ';
+            if (!continuationLine) {
                 String name = headerName(content, start, end);
                 inSignature = name.equals(HEADER);
                 // As in Git, the signature for the other object format is excluded from the payload.
-                inOther = !inSignature && name.startsWith(HEADER);
-                signatures += inSignature ? 1 : 0;
+                inOtherSignature = !inSignature && name.startsWith(HEADER);
+                signatureCount += inSignature ? 1 : 0;
             }
             if (inSignature) {
-                int skipped = continued ? 1 : HEADER.length() + 1;
-                signature.write(content, start + skipped, Math.max(0, end - start - skipped));
-            } else if (!inOther) {
+                int prefixLength = continuationLine ? 1 : HEADER.length() + 1;
+                signature.write(content, start + prefixLength, Math.max(0, end - start - prefixLength));
+            } else if (!inOtherSignature) {
                 payload.write(content, start, end - start);
             }
             start = end;
         }
         payload.write(content, start, content.length - start);
-        if (signatures == 0) {
+        if (signatureCount == 0) {
             throw new SignatureRejectedException(Reason.UNSIGNED, "it has no header gpgsig");
         }
-        if (signatures > 1) {
+        if (signatureCount > 1) {
             throw new SignatureRejectedException(
-                    Reason.MALFORMED, "it has " + signatures + " headers gpgsig; the maximum is one");
+                    Reason.MALFORMED, "it has " + signatureCount + " headers gpgsig; the maximum is one");
         }
         return of(payload.toByteArray(), signature.toByteArray(), "tree ");
     }
@@ -86,49 +86,52 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
         String text = latin1(content);
         Matcher begin = ARMOR.matcher(text);
         int body = text.indexOf("\n\n");
-        int found = -1;
+        int signatureStart = -1;
         while (begin.find()) {
             boolean signature =
                     begin.group(1).endsWith("SIGNATURE") || begin.group(1).endsWith("MESSAGE");
-            found = signature && body >= 0 && begin.start() > body ? begin.start() : found;
+            signatureStart = signature && body >= 0 && begin.start() > body ? begin.start() : signatureStart;
         }
-        if (found < 0) {
+        if (signatureStart < 0) {
             throw new SignatureRejectedException(Reason.UNSIGNED, "its message does not end with a signature");
         }
-        return of(Arrays.copyOf(content, found), Arrays.copyOfRange(content, found, content.length), "object ");
+        return of(
+                Arrays.copyOf(content, signatureStart),
+                Arrays.copyOfRange(content, signatureStart, content.length),
+                "object ");
     }
 
-    private static SignedObject of(byte[] payload, byte[] signature, String beginning)
+    private static SignedObject of(byte[] payload, byte[] signature, String expectedPrefix)
             throws SignatureRejectedException {
         if (signature.length > MAX_SIGNATURE_BYTES) {
             throw new SignatureRejectedException(
                     Reason.MALFORMED, "it is larger than " + MAX_SIGNATURE_BYTES / 1024 + " KiB");
         }
         String text = latin1(payload);
-        if (!text.startsWith(beginning)) {
+        if (!text.startsWith(expectedPrefix)) {
             throw new SignatureRejectedException(
-                    Reason.MALFORMED, "the object does not begin with \"" + beginning.strip() + "\"");
+                    Reason.MALFORMED, "the object does not begin with \"" + expectedPrefix.strip() + "\"");
         }
         String armored = latin1(signature);
-        Format format = format(armored);
-        return new SignedObject(payload, single(armored, format), format, time(text));
+        Format format = detectFormat(armored);
+        return new SignedObject(payload, requireSingleBlock(armored, format), format, parseTime(text));
     }
 
-    private static Format format(String armored) throws SignatureRejectedException {
+    private static Format detectFormat(String armored) throws SignatureRejectedException {
         Matcher begin = ARMOR.matcher(armored);
         if (!begin.lookingAt()) {
             throw new SignatureRejectedException(Reason.MALFORMED, "it does not begin with \"-----BEGIN\"");
         }
-        Optional<Format> known = Arrays.stream(Format.values())
+        Optional<Format> knownFormat = Arrays.stream(Format.values())
                 .filter(format -> format.armor.equals(begin.group(1)))
                 .findFirst();
-        return known.orElseThrow(() -> new SignatureRejectedException(
+        return knownFormat.orElseThrow(() -> new SignatureRejectedException(
                 Reason.UNSUPPORTED,
                 begin.group(1).equals("SIGNED MESSAGE") ? "X.509 (S/MIME)" : "\"" + begin.group(1) + "\""));
     }
 
     /** Requires exactly one armored block. Text after the block would appear to be signed although it is not. */
-    private static String single(String armored, Format format) throws SignatureRejectedException {
+    private static String requireSingleBlock(String armored, Format format) throws SignatureRejectedException {
         String stripped = armored.replaceAll("[ \\t\\r\\n]+\\z", "");
         int end = stripped.indexOf(format.end());
         if (end < 0 || end + format.end().length() != stripped.length()) {
@@ -138,7 +141,7 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
         return stripped + "\n";
     }
 
-    private static Instant time(String payload) throws SignatureRejectedException {
+    private static Instant parseTime(String payload) throws SignatureRejectedException {
         int headers = payload.indexOf("\n\n");
         Matcher time = TIME.matcher(headers < 0 ? payload : payload.substring(0, headers));
         if (!time.find()) {

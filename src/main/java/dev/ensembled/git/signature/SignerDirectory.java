@@ -23,7 +23,7 @@ record SignerDirectory(Path path) {
 
     TrustedKeys read() throws ExplainedException {
         List<KeyFile> files = new ArrayList<>();
-        for (Path file : list()) {
+        for (Path file : listKeyFiles()) {
             Optional<byte[]> content = new MountedFile("signers", file).content();
             if (content.isEmpty()) {
                 throw new ExplainedException(
@@ -34,34 +34,34 @@ record SignerDirectory(Path path) {
         }
         TrustedKeys keys = TrustedKeys.of(files);
         if (keys.isEmpty()) {
-            throw missing("contains no key");
+            throw directoryError("contains no key");
         }
         return keys;
     }
 
-    private List<Path> list() throws ExplainedException {
+    private List<Path> listKeyFiles() throws ExplainedException {
         try {
-            Path version = path.resolve(DATA_LINK);
-            Path current = (Files.exists(version) ? version : path).toRealPath();
-            try (Stream<Path> entries = Files.list(current)) {
-                List<Path> found = entries.filter(entry ->
+            Path dataLink = path.resolve(DATA_LINK);
+            Path currentDirectory = (Files.exists(dataLink) ? dataLink : path).toRealPath();
+            try (Stream<Path> entries = Files.list(currentDirectory)) {
+                List<Path> keyFiles = entries.filter(entry ->
                                 TrustedKeys.isKeyFile(entry.getFileName().toString()))
                         .sorted()
                         .limit(MAX_FILES + 1)
                         .toList();
-                if (found.size() > MAX_FILES) {
-                    throw missing("contains more than " + MAX_FILES + " files with keys");
+                if (keyFiles.size() > MAX_FILES) {
+                    throw directoryError("contains more than " + MAX_FILES + " files with keys");
                 }
-                return found;
+                return keyFiles;
             }
         } catch (NoSuchFileException e) {
-            throw missing("does not exist");
+            throw directoryError("does not exist");
         } catch (IOException e) {
-            throw missing("cannot be read: " + e.getMessage());
+            throw directoryError("cannot be read: " + e.getMessage());
         }
     }
 
-    private ExplainedException missing(String problem) {
+    private ExplainedException directoryError(String problem) {
         return new ExplainedException(
                 "Signatures are required (ENSEMBLED_GIT_VERIFY, or verify of a source), and the directory of trusted keys "
                         + path + " " + problem,

@@ -39,17 +39,17 @@ record SshCertificate(OpenSshCertificate certificate) {
             if (Long.compareUnsigned(seconds, certificate.getValidAfter()) < 0) {
                 throw new SignatureRejectedException(
                         Reason.NOT_YET_VALID,
-                        name() + ", whose certificate is valid from " + time(certificate.getValidAfter()));
+                        name() + ", whose certificate is valid from " + formatTime(certificate.getValidAfter()));
             }
             if (Long.compareUnsigned(seconds, certificate.getValidBefore()) >= 0) {
                 throw new SignatureRejectedException(
                         Reason.EXPIRED_KEY,
-                        name() + ", whose certificate expired " + time(certificate.getValidBefore()));
+                        name() + ", whose certificate expired " + formatTime(certificate.getValidBefore()));
             }
         }
     }
 
-    private static String time(long seconds) {
+    private static String formatTime(long seconds) {
         return seconds < 0
                 ? "never"
                 : Instant.ofEpochSecond(Math.min(seconds, Instant.MAX.getEpochSecond()))
@@ -57,16 +57,16 @@ record SshCertificate(OpenSshCertificate certificate) {
     }
 
     /** Returns the certificate's first principal that the CA is allowed to certify. */
-    String principal(SshPatterns allowed) throws SignatureRejectedException {
+    String principal(SshPatterns allowedPrincipals) throws SignatureRejectedException {
         return certificate.getPrincipals().stream()
-                .filter(allowed::match)
+                .filter(allowedPrincipals::match)
                 .findFirst()
                 .orElseThrow(() -> new SignatureRejectedException(
                         Reason.WRONG_PRINCIPAL,
                         (certificate.getPrincipals().isEmpty()
                                         ? "no principals"
                                         : "principals " + certificate.getPrincipals())
-                                + ", allowed are \"" + allowed + "\"; " + name()));
+                                + ", allowed are \"" + allowedPrincipals + "\"; " + name()));
     }
 
     private String name() {

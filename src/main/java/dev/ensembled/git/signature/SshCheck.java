@@ -26,18 +26,18 @@ record SshCheck(TrustedKeys.SshKeys keys, Instant now) {
         if (signature.key() instanceof OpenSshCertificate certificate) {
             return verifyCertificate(new SshCertificate(certificate), times);
         }
-        AllowedSigner line = allowed(signature.key(), false, times);
-        return new Verdict.Verified(line.principals().toString(), KeyUtils.getFingerPrint(signature.key()));
+        AllowedSigner entry = findAllowedSigner(signature.key(), false, times);
+        return new Verdict.Verified(entry.principals().toString(), KeyUtils.getFingerPrint(signature.key()));
     }
 
     private Verdict.Verified verifyCertificate(SshCertificate certificate, List<Instant> times)
             throws SignatureRejectedException {
         certificate.verify();
         requireNotRevoked(certificate.authority());
-        AllowedSigner line = allowed(certificate.authority(), true, times);
+        AllowedSigner entry = findAllowedSigner(certificate.authority(), true, times);
         certificate.requireValidAt(times);
         return new Verdict.Verified(
-                certificate.principal(line.principals()), KeyUtils.getFingerPrint(certificate.signingKey()));
+                certificate.principal(entry.principals()), KeyUtils.getFingerPrint(certificate.signingKey()));
     }
 
     private void requireNotRevoked(PublicKey key) throws SignatureRejectedException {
@@ -46,48 +46,53 @@ record SshCheck(TrustedKeys.SshKeys keys, Instant now) {
         }
     }
 
-    /** Returns the first line that allows the key. If none does, throws the rejection from the key's first line. */
-    private AllowedSigner allowed(PublicKey key, boolean authority, List<Instant> times)
+    /**
+     * Returns the first entry that allows the key. If there is none, throws the rejection caused by the key's first
+     * entry.
+     */
+    private AllowedSigner findAllowedSigner(PublicKey key, boolean authority, List<Instant> times)
             throws SignatureRejectedException {
         SshPublicKeyText text = SshSignature.text(key);
-        SignatureRejectedException first = null;
-        for (AllowedSigner line : keys.allowed()) {
-            if (line.authority() == authority && line.key().equals(text)) {
-                Optional<SignatureRejectedException> rejection = rejection(line, key, times);
+        SignatureRejectedException firstRejection = null;
+        for (AllowedSigner entry : keys.allowed()) {
+            if (entry.authority() == authority && entry.key().equals(text)) {
+                Optional<SignatureRejectedException> rejection = checkRestrictions(entry, key, times);
                 if (rejection.isEmpty()) {
-                    return line;
+                    return entry;
                 }
-                first = first == null ? rejection.get() : first;
+                firstRejection = firstRejection == null ? rejection.get() : firstRejection;
             }
         }
-        throw first != null
-                ? first
+        throw firstRejection != null
+                ? firstRejection
                 : new SignatureRejectedException(
                         Reason.UNKNOWN_KEY,
                         (authority ? "certificate of the authority " : "") + SshSignature.name(key));
     }
 
-    private static Optional<SignatureRejectedException> rejection(
-            AllowedSigner line, PublicKey key, List<Instant> times) {
+    private static Optional<SignatureRejectedException> checkRestrictions(
+            AllowedSigner entry, PublicKey key, List<Instant> times) {
         String name = SshSignature.name(key);
-        if (line.namespaces().filter(all -> !all.match(SshSignature.GIT)).isPresent()) {
+        if (entry.namespaces()
+                .filter(patterns -> !patterns.match(SshSignature.GIT))
+                .isPresent()) {
             return Optional.of(new SignatureRejectedException(
                     Reason.WRONG_NAMESPACE,
-                    name + " may sign only for \"" + line.namespaces().get() + "\" by allowed_signers"));
+                    name + " may sign only for \"" + entry.namespaces().get() + "\" by allowed_signers"));
         }
-        if (line.validAfter()
-                .filter(from -> times.stream().anyMatch(time -> time.isBefore(from)))
+        if (entry.validAfter()
+                .filter(start -> times.stream().anyMatch(time -> time.isBefore(start)))
                 .isPresent()) {
             return Optional.of(new SignatureRejectedException(
                     Reason.NOT_YET_VALID,
-                    name + ", which is valid after " + line.validAfter().get()));
+                    name + ", which is valid after " + entry.validAfter().get()));
         }
-        if (line.validBefore()
+        if (entry.validBefore()
                 .filter(end -> times.stream().anyMatch(time -> time.isAfter(end)))
                 .isPresent()) {
             return Optional.of(new SignatureRejectedException(
                     Reason.EXPIRED_KEY,
-                    name + ", which is valid before " + line.validBefore().get()));
+                    name + ", which is valid before " + entry.validBefore().get()));
         }
         return Optional.empty();
     }

@@ -17,7 +17,7 @@ record SshPublicKeyText(String type, String base64) {
     private static final byte[] KRL = "SSHKRL".getBytes(StandardCharsets.US_ASCII);
 
     /** Parses the key at the start of the text, ignoring a trailing comment; empty if there is no key. */
-    static Optional<SshPublicKeyText> at(String text) {
+    static Optional<SshPublicKeyText> parseLeading(String text) {
         String[] words = text.strip().split("[ \\t]+", 3);
         if (words.length < 2) {
             return Optional.empty();
@@ -38,27 +38,27 @@ record SshPublicKeyText(String type, String base64) {
     }
 
     /** Parses {@code revoked_keys}, which has one key per line. */
-    static List<SshPublicKeyText> revoked(KeyFile file) throws ExplainedException {
+    static List<SshPublicKeyText> readRevokedKeys(KeyFile file) throws ExplainedException {
         if (Arrays.equals(KRL, Arrays.copyOf(file.content(), KRL.length))) {
-            throw file.invalid(
+            throw file.invalidFileError(
                     "is a binary key revocation list (KRL), which is not supported",
                     "List the revoked keys as text, one public key in each line.");
         }
-        List<SshPublicKeyText> all = new ArrayList<>();
-        int number = 0;
+        List<SshPublicKeyText> keys = new ArrayList<>();
+        int lineNumber = 0;
         for (String line :
                 new String(file.content(), StandardCharsets.UTF_8).lines().toList()) {
-            number++;
+            lineNumber++;
             if (!line.isBlank() && !line.strip().startsWith("#")) {
-                Optional<SshPublicKeyText> key = at(line);
+                Optional<SshPublicKeyText> key = parseLeading(line);
                 if (key.isEmpty()) {
-                    throw file.invalid(
-                            "has an invalid line " + number,
+                    throw file.invalidFileError(
+                            "has an invalid line " + lineNumber,
                             "Each line must have the form \"TYPE KEY\", as in a file *.pub: correct or remove the line.");
                 }
-                all.add(key.get());
+                keys.add(key.get());
             }
         }
-        return all;
+        return keys;
     }
 }

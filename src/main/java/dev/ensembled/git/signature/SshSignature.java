@@ -99,17 +99,17 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
             throw new SignatureRejectedException(
                     Reason.WEAK_ALGORITHM, "hash algorithm \"" + hash + "\" of an SSH signature");
         }
-        Buffer signed = new ByteArrayBuffer();
-        signed.putRawBytes(MAGIC);
-        signed.putString(namespace);
-        signed.putString("");
-        signed.putString(hash);
+        Buffer signedData = new ByteArrayBuffer();
+        signedData.putRawBytes(MAGIC);
+        signedData.putString(namespace);
+        signedData.putString("");
+        signedData.putString(hash);
         try {
-            signed.putBytes(MessageDigest.getInstance(digest).digest(payload));
+            signedData.putBytes(MessageDigest.getInstance(digest).digest(payload));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
-        verify(signingKey(), signature, signed.getCompactData());
+        verify(signingKey(), signature, signedData.getCompactData());
     }
 
     /**
@@ -117,11 +117,11 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
      *
      * @param signature the algorithm and value, in SSH encoding
      */
-    static void verify(PublicKey key, byte[] signature, byte[] signed) throws SignatureRejectedException {
+    static void verify(PublicKey key, byte[] signature, byte[] signedData) throws SignatureRejectedException {
         ByteArrayBuffer in = new ByteArrayBuffer(signature);
         String algorithm = in.getString();
         byte[] value = in.getBytes();
-        rejectWeak(key, algorithm);
+        rejectWeakAlgorithm(key, algorithm);
         boolean securityKey = key instanceof SecurityKeyPublicKey;
         if (!securityKey && in.available() > 0) {
             throw new SignatureRejectedException(
@@ -131,7 +131,7 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
         try {
             Signature verifier = BuiltinSignatures.fromFactoryName(algorithm).create();
             verifier.initVerifier(null, key);
-            verifier.update(null, signed);
+            verifier.update(null, signedData);
             // For a security key, flags and a counter follow the value.
             valid = verifier.verify(null, securityKey ? signature : value);
         } catch (Exception e) {
@@ -143,9 +143,9 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
         }
     }
 
-    private static void rejectWeak(PublicKey key, String algorithm) throws SignatureRejectedException {
-        Set<String> accepted = ALGORITHMS.getOrDefault(String.valueOf(KeyUtils.getKeyType(key)), Set.of());
-        if (!accepted.contains(algorithm)) {
+    private static void rejectWeakAlgorithm(PublicKey key, String algorithm) throws SignatureRejectedException {
+        Set<String> acceptedAlgorithms = ALGORITHMS.getOrDefault(String.valueOf(KeyUtils.getKeyType(key)), Set.of());
+        if (!acceptedAlgorithms.contains(algorithm)) {
             throw new SignatureRejectedException(
                     Reason.WEAK_ALGORITHM, "algorithm \"" + algorithm + "\" of " + name(key));
         }

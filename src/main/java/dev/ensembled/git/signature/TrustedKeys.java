@@ -32,7 +32,7 @@ public final class TrustedKeys {
             } else if (name.equals("allowed_signers")) {
                 allowed.addAll(AllowedSigner.read(file));
             } else if (name.equals("revoked_keys")) {
-                revoked.addAll(SshPublicKeyText.revoked(file));
+                revoked.addAll(SshPublicKeyText.readRevokedKeys(file));
             }
         }
         return new TrustedKeys(OpenPgpKeys.read(openPgp), new SshKeys(allowed, revoked));
@@ -43,8 +43,8 @@ public final class TrustedKeys {
     }
 
     private static boolean isOpenPgp(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        return lower.endsWith(".asc") || lower.endsWith(".gpg");
+        String lowerCaseName = name.toLowerCase(Locale.ROOT);
+        return lowerCaseName.endsWith(".asc") || lowerCaseName.endsWith(".gpg");
     }
 
     /** Whether there are no trusted keys, so that every signature is rejected. */

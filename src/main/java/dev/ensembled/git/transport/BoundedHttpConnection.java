@@ -61,7 +61,7 @@ final class BoundedHttpConnection implements HttpConnection {
             try {
                 response = send();
             } catch (IOException e) {
-                connections.failed(e);
+                connections.recordFailure(e);
                 throw e;
             }
         }
@@ -69,19 +69,20 @@ final class BoundedHttpConnection implements HttpConnection {
 
     private HttpResponse<InputStream> send() throws IOException {
         requireConfiguredServer(url.toString());
-        HttpResponse<InputStream> received = exchange();
-        connections.onResponse(HttpResponseInfo.of(received.statusCode(), received.headers()), received.body());
-        Optional<String> location = received.headers().firstValue("Location");
-        if (location.isPresent() && received.statusCode() / 100 == 3) {
+        HttpResponse<InputStream> httpResponse = exchange();
+        connections.onResponse(
+                HttpResponseInfo.of(httpResponse.statusCode(), httpResponse.headers()), httpResponse.body());
+        Optional<String> location = httpResponse.headers().firstValue("Location");
+        if (location.isPresent() && httpResponse.statusCode() / 100 == 3) {
             requireConfiguredServer(location.get());
         }
-        return received;
+        return httpResponse;
     }
 
     /** Only the configured server may receive the credentials or supply specs. */
     private void requireConfiguredServer(String address) throws IOException {
         URI target = RedirectedException.target(url, address);
-        if (!connections.configured().sameOrigin(target)) {
+        if (!connections.configuredUrl().sameOrigin(target)) {
             throw new RedirectedException(target);
         }
     }
@@ -90,7 +91,7 @@ final class BoundedHttpConnection implements HttpConnection {
         if (deadline.passed()) {
             throw new SocketTimeoutException("fetch timeout exceeded");
         }
-        request.uri(address())
+        request.uri(toUri())
                 .timeout(deadline.remaining().plusMillis(1))
                 .method(
                         method,
@@ -99,7 +100,7 @@ final class BoundedHttpConnection implements HttpConnection {
             return client.send(request.build(), BodyHandlers.ofInputStream());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw interrupted(e);
+            throw cancellationError(e);
         } catch (HttpConnectTimeoutException e) {
             throw (IOException) new SocketTimeoutException("connection timed out").initCause(e);
         } catch (HttpTimeoutException e) {
@@ -109,7 +110,7 @@ final class BoundedHttpConnection implements HttpConnection {
         }
     }
 
-    private URI address() throws IOException {
+    private URI toUri() throws IOException {
         try {
             return url.toURI();
         } catch (URISyntaxException e) {
@@ -127,7 +128,7 @@ final class BoundedHttpConnection implements HttpConnection {
         return e;
     }
 
-    private static IOException interrupted(Throwable cause) {
+    private static IOException cancellationError(Throwable cause) {
         return (IOException) new InterruptedIOException("fetch cancelled").initCause(cause);
     }
 
@@ -189,7 +190,7 @@ final class BoundedHttpConnection implements HttpConnection {
         if ("Accept-Encoding".equalsIgnoreCase(key)) {
             return;
         }
-        Optional.ofNullable(value).ifPresent(given -> request.setHeader(key, given));
+        Optional.ofNullable(value).ifPresent(headerValue -> request.setHeader(key, headerValue));
     }
 
     @Override
@@ -240,12 +241,12 @@ final class BoundedHttpConnection implements HttpConnection {
 
     @Override
     public void setFixedLengthStreamingMode(int length) {
-        // The length is that of the buffered body.
+        // The length is taken from the buffered body.
     }
 
     @Override
     public void setChunkedStreamingMode(int length) {
-        // The length is that of the buffered body.
+        // The length is taken from the buffered body.
     }
 
     @Override

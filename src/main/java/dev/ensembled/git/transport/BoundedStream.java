@@ -21,7 +21,7 @@ final class BoundedStream extends FilterInputStream {
     private final Consumer<String> listener;
     private final StringBuilder prefix = new StringBuilder();
     private boolean notified;
-    private long received;
+    private long receivedBytes;
 
     /**
      * Creates a stream for one body.
@@ -38,7 +38,7 @@ final class BoundedStream extends FilterInputStream {
 
     @Override
     public int read() throws IOException {
-        check();
+        checkDeadline();
         int value = super.read();
         if (value >= 0) {
             onBytes(new byte[] {(byte) value}, 0, 1);
@@ -50,7 +50,7 @@ final class BoundedStream extends FilterInputStream {
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-        check();
+        checkDeadline();
         int count = super.read(buffer, offset, length);
         if (count > 0) {
             onBytes(buffer, offset, count);
@@ -61,15 +61,15 @@ final class BoundedStream extends FilterInputStream {
     }
 
     private void onBytes(byte[] bytes, int offset, int count) throws LimitExceededException {
-        received += count;
-        if (received > maxBytes) {
+        receivedBytes += count;
+        if (receivedBytes > maxBytes) {
             throw new LimitExceededException("the response exceeds " + maxBytes / (1024 * 1024) + " MiB");
         }
         if (notified) {
             return;
         }
-        int first = Math.min(count, PREFIX_LENGTH - prefix.length());
-        prefix.append(new String(bytes, offset, first, StandardCharsets.ISO_8859_1));
+        int prefixBytes = Math.min(count, PREFIX_LENGTH - prefix.length());
+        prefix.append(new String(bytes, offset, prefixBytes, StandardCharsets.ISO_8859_1));
         if (prefix.length() == PREFIX_LENGTH) {
             notifyListener();
         }
@@ -88,7 +88,7 @@ final class BoundedStream extends FilterInputStream {
         super.close();
     }
 
-    private void check() throws IOException {
+    private void checkDeadline() throws IOException {
         if (deadline.passed()) {
             throw new SocketTimeoutException("response not complete before the fetch timeout");
         }

@@ -44,16 +44,20 @@ final class HostKeys implements ServerKeyDatabase {
     private final String host;
     private final int port;
     private final List<KnownHostEntry> entries;
-    private final List<KnownHostEntry> withoutPort;
+    private final List<KnownHostEntry> entriesWithoutPort;
     private volatile ExplainedException rejection;
 
     private HostKeys(
-            MountedFile file, String host, int port, List<KnownHostEntry> entries, List<KnownHostEntry> withoutPort) {
+            MountedFile file,
+            String host,
+            int port,
+            List<KnownHostEntry> entries,
+            List<KnownHostEntry> entriesWithoutPort) {
         this.file = file;
         this.host = host;
         this.port = port;
         this.entries = entries;
-        this.withoutPort = withoutPort;
+        this.entriesWithoutPort = entriesWithoutPort;
     }
 
     /** Reads the current content of the file. */
@@ -61,42 +65,42 @@ final class HostKeys implements ServerKeyDatabase {
         int port =
                 url.forTransport().getPort() < 0 ? SSH_PORT : url.forTransport().getPort();
         List<KnownHostEntry> entries = new ArrayList<>();
-        List<KnownHostEntry> withoutPort = new ArrayList<>();
-        int number = 0;
+        List<KnownHostEntry> entriesWithoutPort = new ArrayList<>();
+        int lineNumber = 0;
         for (String line :
                 new String(file.required(), StandardCharsets.UTF_8).lines().toList()) {
-            number++;
+            lineNumber++;
             if (line.isBlank() || line.strip().startsWith("#")) {
                 continue;
             }
-            KnownHostEntry entry = entry(file, line.strip(), number);
+            KnownHostEntry entry = parseEntry(file, line.strip(), lineNumber);
             boolean matchesWithoutPort = entry.isHostMatch(url.host(), SSH_PORT);
             // A @revoked line without a port revokes the key on all ports.
             if (entry.isHostMatch(url.host(), port) || (matchesWithoutPort && REVOKED.equals(entry.getMarker()))) {
                 entries.add(entry);
             } else if (matchesWithoutPort) {
-                withoutPort.add(entry);
+                entriesWithoutPort.add(entry);
             }
         }
-        return new HostKeys(file, url.host(), port, entries, withoutPort);
+        return new HostKeys(file, url.host(), port, entries, entriesWithoutPort);
     }
 
-    /** An unparsable line cannot be skipped, because it might revoke a key. */
-    private static KnownHostEntry entry(MountedFile file, String line, int number) throws ExplainedException {
+    /** Parses a line. An invalid line is an error and cannot be skipped, because it might revoke a key. */
+    private static KnownHostEntry parseEntry(MountedFile file, String line, int lineNumber) throws ExplainedException {
         try {
             KnownHostEntry entry = KnownHostEntry.parseKnownHostEntry(line);
             if (entry != null && entry.getKeyEntry() != null) {
                 return entry;
             }
         } catch (RuntimeException e) {
-            throw invalidLine(file, number, e);
+            throw invalidLineError(file, lineNumber, e);
         }
-        throw invalidLine(file, number, null);
+        throw invalidLineError(file, lineNumber, null);
     }
 
-    private static ExplainedException invalidLine(MountedFile file, int number, Throwable cause) {
+    private static ExplainedException invalidLineError(MountedFile file, int lineNumber, Throwable cause) {
         return file.failed(
-                "has an invalid line " + number,
+                "has an invalid line " + lineNumber,
                 "Each line must have the form \"HOST TYPE KEY\", as \"ssh-keyscan\" prints it: correct or remove the line.",
                 cause);
     }
@@ -108,9 +112,9 @@ final class HostKeys implements ServerKeyDatabase {
 
     @Override
     public List<PublicKey> lookup(String address, InetSocketAddress remote, Configuration configuration) {
-        return Stream.concat(entries.stream(), withoutPort.stream())
+        return Stream.concat(entries.stream(), entriesWithoutPort.stream())
                 .filter(entry -> entry.getMarker() == null)
-                .flatMap(entry -> key(entry).stream())
+                .flatMap(entry -> resolveKey(entry).stream())
                 .toList();
     }
 
@@ -128,48 +132,49 @@ final class HostKeys implements ServerKeyDatabase {
 
     private Optional<ExplainedException> check(PublicKey key) {
         Optional<OpenSshCertificate> certificate =
-                key instanceof OpenSshCertificate signed ? Optional.of(signed) : Optional.empty();
+                key instanceof OpenSshCertificate hostCertificate ? Optional.of(hostCertificate) : Optional.empty();
         PublicKey hostKey = certificate.map(OpenSshCertificate::getCertPubKey).orElse(key);
         Optional<PublicKey> authority = certificate.map(OpenSshCertificate::getCaPubKey);
-        if (has(REVOKED, hostKey) || authority.filter(ca -> has(REVOKED, ca)).isPresent()) {
-            return Optional.of(revoked(hostKey));
+        if (hasKey(REVOKED, hostKey)
+                || authority.filter(ca -> hasKey(REVOKED, ca)).isPresent()) {
+            return Optional.of(revokedKeyError(hostKey));
         }
-        boolean known =
-                has(null, hostKey) || authority.filter(ca -> has(AUTHORITY, ca)).isPresent();
+        boolean known = hasKey(null, hostKey)
+                || authority.filter(ca -> hasKey(AUTHORITY, ca)).isPresent();
         if (known || isKnownWithoutPort(hostKey, authority)) {
             return Optional.empty();
         }
-        return Optional.of(marked(null).isEmpty() ? unknown(hostKey) : changed(hostKey));
+        return Optional.of(entriesWithMarker(null).isEmpty() ? unknownKeyError(hostKey) : changedKeyError(hostKey));
     }
 
     private boolean isKnownWithoutPort(PublicKey hostKey, Optional<PublicKey> authority) {
-        boolean changed = marked(null).stream()
-                .flatMap(entry -> key(entry).stream())
+        boolean changed = entriesWithMarker(null).stream()
+                .flatMap(entry -> resolveKey(entry).stream())
                 .anyMatch(key -> KeyUtils.getKeyType(key).equals(KeyUtils.getKeyType(hostKey)));
-        return withoutPort.stream().anyMatch(entry -> {
-            Optional<PublicKey> expected =
+        return entriesWithoutPort.stream().anyMatch(entry -> {
+            Optional<PublicKey> expectedKey =
                     entry.getMarker() == null ? Optional.of(hostKey).filter(key -> !changed) : authority;
-            return expected.isPresent()
-                    && key(entry)
-                            .filter(key -> KeyUtils.compareKeys(key, expected.get()))
+            return expectedKey.isPresent()
+                    && resolveKey(entry)
+                            .filter(key -> KeyUtils.compareKeys(key, expectedKey.get()))
                             .isPresent();
         });
     }
 
-    private List<KnownHostEntry> marked(String marker) {
+    private List<KnownHostEntry> entriesWithMarker(String marker) {
         return entries.stream()
                 .filter(entry -> marker == null ? entry.getMarker() == null : marker.equals(entry.getMarker()))
                 .toList();
     }
 
-    private boolean has(String marker, PublicKey key) {
-        return marked(marker).stream()
-                .flatMap(entry -> key(entry).stream())
-                .anyMatch(known -> KeyUtils.compareKeys(known, key));
+    private boolean hasKey(String marker, PublicKey key) {
+        return entriesWithMarker(marker).stream()
+                .flatMap(entry -> resolveKey(entry).stream())
+                .anyMatch(knownKey -> KeyUtils.compareKeys(knownKey, key));
     }
 
     /** Ignores a key of an unknown type, since the client cannot have negotiated that type with a server. */
-    private static Optional<PublicKey> key(KnownHostEntry entry) {
+    private static Optional<PublicKey> resolveKey(KnownHostEntry entry) {
         try {
             return Optional.ofNullable(
                     entry.getKeyEntry().resolvePublicKey(null, null, PublicKeyEntryResolver.IGNORING));
@@ -178,39 +183,40 @@ final class HostKeys implements ServerKeyDatabase {
         }
     }
 
-    private ExplainedException revoked(PublicKey key) {
+    private ExplainedException revokedKeyError(PublicKey key) {
         return new ExplainedException(
-                "The host key of " + label() + " is marked as @revoked in " + file.path() + ": " + fingerprint(key),
+                "The host key of " + hostLabel() + " is marked as @revoked in " + file.path() + ": " + fingerprint(key),
                 "Do not remove the mark: a revoked key can be used to impersonate the server. Ask the administrator of the server"
                         + " for the current host key.");
     }
 
-    private ExplainedException changed(PublicKey key) {
-        String known = marked(null).stream()
-                .flatMap(entry -> key(entry).stream())
+    private ExplainedException changedKeyError(PublicKey key) {
+        String knownFingerprints = entriesWithMarker(null).stream()
+                .flatMap(entry -> resolveKey(entry).stream())
                 .map(HostKeys::fingerprint)
                 .collect(Collectors.joining(", "));
         return new ExplainedException(
-                "WARNING: the host key of " + label() + " has changed: the server presented " + fingerprint(key)
-                        + ", but " + file.path() + " has " + known + ". Another server may be impersonating it",
+                "WARNING: the host key of " + hostLabel() + " has changed: the server presented " + fingerprint(key)
+                        + ", but " + file.path() + " has " + knownFingerprints
+                        + ". Another server may be impersonating it",
                 "Do not just replace the key. Ask the administrator of the server whether the host key was changed, and compare the"
                         + " fingerprint with the published fingerprint. Replace the line of the host only if they are equal.");
     }
 
-    private ExplainedException unknown(PublicKey key) {
-        String authorities = marked(AUTHORITY).isEmpty()
+    private ExplainedException unknownKeyError(PublicKey key) {
+        String authorities = entriesWithMarker(AUTHORITY).isEmpty()
                 ? " has no key for this host"
                 : " trusts only a certificate authority for this host, and the server presented no valid certificate";
         return new ExplainedException(
-                "The host key of " + label() + " is unknown: the server presented " + fingerprint(key) + ", but "
+                "The host key of " + hostLabel() + " is unknown: the server presented " + fingerprint(key) + ", but "
                         + file.path() + authorities,
                 "Compare the fingerprint with the fingerprint that the administrator of the server publishes. Only if they are"
                         + " equal, add the output of \"ssh-keyscan " + (port == SSH_PORT ? "" : "-p " + port + " ")
-                        + host + "\" to the file, which names the host as " + label() + ".");
+                        + host + "\" to the file, which names the host as " + hostLabel() + ".");
     }
 
-    /** The host in the notation of known_hosts. */
-    private String label() {
+    /** Formats the host in known_hosts notation. */
+    private String hostLabel() {
         return port == SSH_PORT ? host : "[" + host.replaceAll("[\\[\\]]", "") + "]:" + port;
     }
 

@@ -24,7 +24,7 @@ public final class HttpConnections implements HttpConnectionFactory {
     private static final Pattern OBJECT_FORMAT = Pattern.compile("object-format=(\\w+)");
 
     /** With protocol version 2, servers send any commit by default. */
-    private static final List<String> BY_ID =
+    private static final List<String> FETCH_BY_ID_CAPABILITIES =
             List.of("version 2", "allow-reachable-sha1-in-want", "allow-any-sha1-in-want");
 
     /** The maximum size of a list of refs, which is kept in memory. */
@@ -32,27 +32,27 @@ public final class HttpConnections implements HttpConnectionFactory {
 
     private final HttpAccess access;
     private final Deadline deadline;
-    private final RemoteUrl configured;
-    private volatile HttpResponseInfo lastAnswer = HttpResponseInfo.NONE;
+    private final RemoteUrl configuredUrl;
+    private volatile HttpResponseInfo lastResponse = HttpResponseInfo.NONE;
     private volatile IOException failure;
     private volatile InputStream lastBody;
     private volatile String advertisement = "";
     private volatile long maxResponseBytes = MAX_REF_LIST_BYTES;
     private volatile boolean aborted;
 
-    public HttpConnections(HttpAccess access, Deadline deadline, RemoteUrl configured) {
+    public HttpConnections(HttpAccess access, Deadline deadline, RemoteUrl configuredUrl) {
         this.access = access;
         this.deadline = deadline;
-        this.configured = configured;
+        this.configuredUrl = configuredUrl;
     }
 
     /** The configured server, which is the only one that receives requests. */
-    RemoteUrl configured() {
-        return configured;
+    RemoteUrl configuredUrl() {
+        return configuredUrl;
     }
 
     public HttpResponseInfo lastAnswer() {
-        return lastAnswer;
+        return lastResponse;
     }
 
     /** Returns why a request got no usable response; empty if none failed. */
@@ -60,7 +60,7 @@ public final class HttpConnections implements HttpConnectionFactory {
         return Optional.ofNullable(failure);
     }
 
-    void failed(IOException cause) {
+    void recordFailure(IOException cause) {
         failure = cause;
     }
 
@@ -68,9 +68,9 @@ public final class HttpConnections implements HttpConnectionFactory {
      * The first failure aborts the fetch. Otherwise JGit would try other requests and report only the last response.
      */
     void requireNoFailure() throws IOException {
-        IOException first = failure;
-        if (first != null) {
-            throw new IOException("an earlier request of this fetch failed", first);
+        IOException firstFailure = failure;
+        if (firstFailure != null) {
+            throw new IOException("an earlier request of this fetch failed", firstFailure);
         }
     }
 
@@ -85,7 +85,7 @@ public final class HttpConnections implements HttpConnectionFactory {
 
     /** Whether the server advertises that commits can be fetched by id. */
     public boolean commitsById() {
-        return BY_ID.stream().anyMatch(advertisement::contains);
+        return FETCH_BY_ID_CAPABILITIES.stream().anyMatch(advertisement::contains);
     }
 
     /** Sets the maximum size of each subsequent response. */
@@ -106,14 +106,14 @@ public final class HttpConnections implements HttpConnectionFactory {
 
     /** Called for each response. Its body may still be arriving. */
     void onResponse(HttpResponseInfo response, InputStream body) throws IOException {
-        lastAnswer = response;
+        lastResponse = response;
         lastBody = body;
         if (aborted) {
             end();
         }
     }
 
-    /** Aborts a read of the response body, which an interrupt does not do. May be called by any thread. */
+    /** Aborts a read of the response body, which cannot be interrupted. May be called from any thread. */
     public void end() throws IOException {
         aborted = true;
         InputStream body = lastBody;

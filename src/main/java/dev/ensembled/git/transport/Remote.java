@@ -48,16 +48,16 @@ public final class Remote implements AutoCloseable {
     /**
      * Returns the newest commit of the reference. Transfers no objects, and for a fixed commit not even a list of refs.
      */
-    public Tip tip(Repository local) throws IOException, ExplainedException {
+    public Tip tip(Repository repository) throws IOException, ExplainedException {
         Reference reference = settings.reference();
         if (reference.fixed().isPresent()) {
             return reference.fixed().get();
         }
-        Optional<Tip> tip = reference.find(refs(local, reference.listed()));
+        Optional<Tip> tip = reference.find(listRefsWithFallback(repository, reference.listed()));
         if (tip.isEmpty()) {
             throw MissingReference.of(
                     settings,
-                    refs(local, reference.alternatives()).stream()
+                    listRefsWithFallback(repository, reference.alternatives()).stream()
                             .map(Ref::getName)
                             .toList());
         }
@@ -65,21 +65,21 @@ public final class Remote implements AutoCloseable {
     }
 
     /** Transfers the needed parts of the newest commit, which may be newer than the one {@link #tip} returned. */
-    public Tip fetch(Repository local, ProgressMonitor monitor, boolean fresh) throws IOException {
+    public Tip fetch(Repository repository, ProgressMonitor monitor, boolean freshClone) throws IOException {
         http.limitResponses(PackLimits.ofThisProcess().bytes() + HttpConnections.MAX_REF_LIST_BYTES);
         try {
-            return new ShallowFetch(local, this::open, settings, monitor).run(fresh);
+            return new ShallowFetch(repository, this::open, settings, monitor).run(freshClone);
         } finally {
             http.limitResponses(HttpConnections.MAX_REF_LIST_BYTES);
         }
     }
 
     /** Determines whether the last transferred commit is a descendant of {@code ancestor}. */
-    public Ancestry descent(Repository local, ProgressMonitor monitor, ObjectId commit, ObjectId ancestor)
+    public Ancestry descent(Repository repository, ProgressMonitor monitor, ObjectId commit, ObjectId ancestor)
             throws IOException {
         http.limitResponses(PackLimits.ofHistory().bytes() + HttpConnections.MAX_REF_LIST_BYTES);
         try {
-            return new HistoryFetch(local, this::open, settings, monitor).of(commit, ancestor);
+            return new HistoryFetch(repository, this::open, settings, monitor).of(commit, ancestor);
         } finally {
             http.limitResponses(HttpConnections.MAX_REF_LIST_BYTES);
         }
@@ -94,39 +94,39 @@ public final class Remote implements AutoCloseable {
      * A server with SHA-256 object ids closes the connection, and over SSH JGit reports no reason. With protocol
      * version 0 the server sends its ids first, so a retry with that version reveals the cause.
      */
-    private Collection<Ref> refs(Repository local, RefSpec spec) throws IOException {
+    private Collection<Ref> listRefsWithFallback(Repository repository, RefSpec spec) throws IOException {
         try {
-            return listRefs(local, spec);
+            return listRefs(repository, spec);
         } catch (TransportException e) {
             if (!settings.url().isSsh() || !(e.getCause() instanceof EOFException) || deadline.passed()) {
                 throw e;
             }
-            local.getConfig().setString("protocol", null, "version", "0");
+            repository.getConfig().setString("protocol", null, "version", "0");
             try {
-                return listRefs(local, spec);
+                return listRefs(repository, spec);
             } finally {
-                local.getConfig().unset("protocol", null, "version");
+                repository.getConfig().unset("protocol", null, "version");
             }
         }
     }
 
-    private Collection<Ref> listRefs(Repository local, RefSpec spec) throws IOException {
-        try (Transport transport = open(local);
+    private Collection<Ref> listRefs(Repository repository, RefSpec spec) throws IOException {
+        try (Transport transport = open(repository);
                 FetchConnection connection = transport.openFetch(List.of(spec))) {
             return List.copyOf(connection.getRefs());
         }
     }
 
-    private Transport open(Repository local) throws IOException {
-        Transport transport = Transport.open(local, settings.url().forTransport());
+    private Transport open(Repository repository) throws IOException {
+        Transport transport = Transport.open(repository, settings.url().forTransport());
         transport.setTimeout((int) deadline.remaining().toSeconds() + 1);
         transport.setTagOpt(TagOpt.NO_TAGS);
         transport.setCredentialsProvider(credentials);
-        if (transport instanceof TransportHttp overHttp) {
-            overHttp.setHttpConnectionFactory(http);
+        if (transport instanceof TransportHttp httpTransport) {
+            httpTransport.setHttpConnectionFactory(http);
         }
-        if (transport instanceof SshTransport overSsh) {
-            overSsh.setSshSessionFactory(ssh.orElseThrow().factory());
+        if (transport instanceof SshTransport sshTransport) {
+            sshTransport.setSshSessionFactory(ssh.orElseThrow().factory());
         }
         return transport;
     }

@@ -43,31 +43,31 @@ final class SshKey {
                 ? new MountedFile("passphrase", files.password().get()).text()
                 : Optional.empty();
         passphrase.ifPresent(secret -> Redaction.learn(RemoteUrl.DEFAULT_USER, secret));
-        return new SshKey(key, files.password(), passphrase).pairs();
+        return new SshKey(key, files.password(), passphrase).loadKeyPairs();
     }
 
-    private List<KeyPair> pairs() throws ExplainedException {
+    private List<KeyPair> loadKeyPairs() throws ExplainedException {
         byte[] content = file.required();
         List<KeyPair> pairs = new ArrayList<>();
         try {
-            Iterable<KeyPair> found = SecurityUtils.loadKeyPairIdentities(
+            Iterable<KeyPair> loadedPairs = SecurityUtils.loadKeyPairIdentities(
                     null,
                     NamedResource.ofName(file.path().toString()),
                     new ByteArrayInputStream(content),
                     new Passphrase());
-            if (found != null) {
-                found.forEach(pairs::add);
+            if (loadedPairs != null) {
+                loadedPairs.forEach(pairs::add);
             }
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            throw unusable(new String(content, StandardCharsets.UTF_8), e);
+            throw unusableKeyError(new String(content, StandardCharsets.UTF_8), e);
         }
         if (pairs.isEmpty()) {
-            throw unusable(new String(content, StandardCharsets.UTF_8), null);
+            throw unusableKeyError(new String(content, StandardCharsets.UTF_8), null);
         }
         return pairs;
     }
 
-    private ExplainedException unusable(String content, Exception cause) {
+    private ExplainedException unusableKeyError(String content, Exception cause) {
         if (encrypted && passphrase.isEmpty()) {
             return file.failed(
                     "is encrypted, but no passphrase is available",
@@ -83,11 +83,11 @@ final class SshKey {
                     "Correct the passphrase; if it is correct, the key is damaged: replace it.",
                     cause);
         }
-        return file.failed(kind(content), "Mount a complete private key in OpenSSH or PEM format.", cause);
+        return file.failed(describeContent(content), "Mount a complete private key in OpenSSH or PEM format.", cause);
     }
 
     /** Describes a file that was mounted by mistake, without revealing any of its content. */
-    private static String kind(String content) {
+    private static String describeContent(String content) {
         String text = content.strip();
         if (text.matches("(?s)(ssh|ecdsa|sk)-\\S+ .*")
                 || text.startsWith("---- BEGIN SSH2 PUBLIC KEY")

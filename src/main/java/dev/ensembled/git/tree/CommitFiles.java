@@ -34,17 +34,17 @@ public record CommitFiles(
     }
 
     /** Returns a copy with additional notes. */
-    public CommitFiles with(List<String> more) {
-        List<String> all = new ArrayList<>(notes);
-        all.addAll(more);
-        return new CommitFiles(commit, time, message, files, all, unread, signer);
+    public CommitFiles with(List<String> additionalNotes) {
+        List<String> allNotes = new ArrayList<>(notes);
+        allNotes.addAll(additionalNotes);
+        return new CommitFiles(commit, time, message, files, allNotes, unread, signer);
     }
 
     /** Returns a copy without the file contents. */
     public CommitFiles withoutText() {
-        List<SourceFile> names = files.stream()
+        List<SourceFile> emptyFiles = files.stream()
                 .map(file -> new SourceFile(file.path(), "", file.refusal(), file.context()))
                 .toList();
-        return new CommitFiles(commit, time, message, names, notes, unread, signer);
+        return new CommitFiles(commit, time, message, emptyFiles, notes, unread, signer);
     }
 }

@@ -44,31 +44,31 @@ public final class FileRepositoryReader {
     /**
      * Reads the newest commit of the reference.
      *
-     * @param previous the last snapshot, which is returned if the commit is unchanged
+     * @param previousSnapshot the last snapshot, which is returned if the commit is unchanged
      * @param order decides whether the commit may be accepted
      * @param progress is notified of each phase, and may cancel the history search
      */
-    public CommitFiles read(Optional<CommitFiles> previous, CommitOrder order, Progress progress)
+    public CommitFiles read(Optional<CommitFiles> previousSnapshot, CommitOrder order, Progress progress)
             throws IOException, ExplainedException {
         progress.begins("listing the refs");
         try (Repository repository = open()) {
-            Tip tip = tip(repository);
+            Tip tip = findTip(repository);
             String head = tip.commit().name();
-            if (previous.isPresent() && previous.get().commit().equals(head)) {
-                return previous.get();
+            if (previousSnapshot.isPresent() && previousSnapshot.get().commit().equals(head)) {
+                return previousSnapshot.get();
             }
             try (RevWalk walk = new RevWalk(repository)) {
                 RevCommit commit = walk.parseCommit(tip.commit());
                 Optional<Verified> signer = new SignatureGate(settings, walk.getObjectReader()).admit(tip);
                 progress.begins("searching the history of commit " + head);
                 List<String> notes =
-                        order.require(tip, (next, last) -> descent(walk.getObjectReader(), next, last, progress));
+                        order.require(tip, (next, last) -> checkAncestry(walk.getObjectReader(), next, last, progress));
                 progress.begins("reading the files of commit " + head);
                 return new TreeReader(walk.getObjectReader(), commit, settings.path(), file -> false)
                         .read(signer)
                         .with(notes);
             } catch (MissingObjectException e) {
-                throw incomplete(repository, tip, e);
+                throw missingObjectError(repository, tip, e);
             }
         }
     }
@@ -80,14 +80,14 @@ public final class FileRepositoryReader {
         boolean isCancelled();
     }
 
-    private Tip tip(Repository repository) throws IOException, ExplainedException {
+    private Tip findTip(Repository repository) throws IOException, ExplainedException {
         RefDatabase refs = repository.getRefDatabase();
-        List<Ref> peeled = new ArrayList<>();
+        List<Ref> peeledRefs = new ArrayList<>();
         for (Ref ref :
                 refs.getRefsByPrefix(settings.reference().listed().getSource().replace("*", ""))) {
-            peeled.add(refs.peel(ref));
+            peeledRefs.add(refs.peel(ref));
         }
-        Optional<Tip> tip = settings.reference().find(peeled);
+        Optional<Tip> tip = settings.reference().find(peeledRefs);
         if (tip.isEmpty()) {
             throw MissingReference.of(
                     settings, refs.getRefs().stream().map(Ref::getName).toList());
@@ -95,7 +95,7 @@ public final class FileRepositoryReader {
         return tip.get();
     }
 
-    private static Ancestry descent(ObjectReader objects, ObjectId commit, ObjectId ancestor, Progress progress)
+    private static Ancestry checkAncestry(ObjectReader objects, ObjectId commit, ObjectId ancestor, Progress progress)
             throws IOException {
         return switch (new AncestorSearch(objects, progress::isCancelled).run(commit, ancestor)) {
             case FOUND -> Ancestry.PROVEN;
@@ -109,12 +109,12 @@ public final class FileRepositoryReader {
 
     /** Opens the repository, if its format is supported. */
     public Repository open() throws IOException, ExplainedException {
-        File directory = directory();
+        File directory = resolveGitDirectory();
         checkFormat(directory);
         return new FileRepositoryBuilder().setGitDir(directory).build();
     }
 
-    private File directory() throws ExplainedException {
+    private File resolveGitDirectory() throws ExplainedException {
         File path =
                 FS.DETECTED.resolve(new File("."), settings.url().forTransport().getPath());
         if (path.isFile()) {
@@ -122,13 +122,13 @@ public final class FileRepositoryReader {
                     settings.url() + " is a file, possibly a bundle, not a repository directory",
                     "Create a repository from the bundle with \"git clone --bare\", and configure its directory.");
         }
-        File found = RepositoryCache.FileKey.resolve(path, FS.DETECTED);
-        if (found == null) {
+        File gitDirectory = RepositoryCache.FileKey.resolve(path, FS.DETECTED);
+        if (gitDirectory == null) {
             throw new ExplainedException(
                     "Repository " + settings.url() + " not found or not readable",
                     "Check the URL, and that the user of this process has read permission on the directory.");
         }
-        return found;
+        return gitDirectory;
     }
 
     /** Checks the configuration first, because JGit reports a repository with an unknown format as damaged. */
@@ -139,15 +139,15 @@ public final class FileRepositoryReader {
         } catch (ConfigInvalidException e) {
             throw new IOException("malformed repository file \"config\"", e);
         }
-        Optional<String> unreadable = RepositoryFormat.unreadable(config);
-        if (unreadable.isPresent()) {
-            throw UnsupportedFormat.of(settings, unreadable.get());
+        Optional<String> unsupportedFeature = RepositoryFormat.findUnsupportedFeature(config);
+        if (unsupportedFeature.isPresent()) {
+            throw UnsupportedFormat.of(settings, unsupportedFeature.get());
         }
     }
 
-    private ExplainedException incomplete(Repository repository, Tip tip, MissingObjectException missing) {
+    private ExplainedException missingObjectError(Repository repository, Tip tip, MissingObjectException cause) {
         String head = tip.commit().name();
-        if (missing.getObjectId().equals(tip.commit())
+        if (cause.getObjectId().equals(tip.commit())
                 && settings.reference().fixed().isPresent()) {
             return MissingReference.of(settings, List.of());
         }
@@ -155,21 +155,21 @@ public final class FileRepositoryReader {
                         .anyMatch(remote -> repository.getConfig().getBoolean("remote", remote, "promisor", false))
                 || repository.getConfig().getString("extensions", null, "partialClone") != null;
         boolean alternates = new File(repository.getDirectory(), "objects/info/alternates").exists();
-        String what = "Object " + missing.getObjectId().name() + " of commit " + head + " is missing in repository "
+        String what = "Object " + cause.getObjectId().name() + " of commit " + head + " is missing in repository "
                 + settings.url();
         if (partial) {
             return new ExplainedException(
                     what + ": the repository is a partial clone, which fetches missing objects from its remote",
                     "Clone it without --filter, or configure the URL of that remote.",
-                    missing);
+                    cause);
         }
         return alternates
                 ? new ExplainedException(
                         what + " and in the directories that objects/info/alternates lists",
                         "Give this process access to these directories at the same paths, or copy all objects into the"
                                 + " repository with \"git repack -a -d\".",
-                        missing)
+                        cause)
                 : new ExplainedException(
-                        what, "Check the repository with \"git fsck\", and push the commit again.", missing);
+                        what, "Check the repository with \"git fsck\", and push the commit again.", cause);
     }
 }

@@ -11,13 +11,13 @@ final class RepositoryFormat {
     private static final String EXTENSIONS = "extensions";
 
     /** Extensions that do not affect how a commit is read. */
-    private static final Set<String> HARMLESS =
+    private static final Set<String> HARMLESS_EXTENSIONS =
             Set.of("noop", "noop-v1", "preciousobjects", "partialclone", "worktreeconfig", "relativeworktrees");
 
     private RepositoryFormat() {}
 
     /** Describes the unsupported feature; empty if the repository can be read. */
-    static Optional<String> unreadable(Config config) {
+    static Optional<String> findUnsupportedFeature(Config config) {
         int version = config.getInt("core", null, "repositoryformatversion", 0);
         if (version > 1) {
             return Optional.of("repository format version " + version + " is not supported (supported: 0 and 1)");
@@ -28,16 +28,17 @@ final class RepositoryFormat {
                         .map(name -> name.toLowerCase(Locale.ROOT))
                         .sorted()
                         .flatMap(name ->
-                                unreadable(name, String.valueOf(config.getString(EXTENSIONS, null, name))).stream())
+                                findUnsupportedFeature(name, String.valueOf(config.getString(EXTENSIONS, null, name)))
+                                        .stream())
                         .findFirst();
     }
 
-    private static Optional<String> unreadable(String extension, String value) {
+    private static Optional<String> findUnsupportedFeature(String extension, String value) {
         boolean readable =
                 switch (extension) {
                     case "objectformat" -> value.equalsIgnoreCase("sha1");
                     case "refstorage" -> value.equalsIgnoreCase("reftable");
-                    default -> HARMLESS.contains(extension);
+                    default -> HARMLESS_EXTENSIONS.contains(extension);
                 };
         if (readable) {
             return Optional.empty();

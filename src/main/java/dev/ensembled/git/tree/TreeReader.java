@@ -49,11 +49,11 @@ public final class TreeReader {
     private final String path;
     private final List<SourceFile> files = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Set<String> unread = new HashSet<>();
+    private final Set<String> unreadDirectories = new HashSet<>();
     private final Predicate<ObjectId> mayBeMissing;
-    private final Set<ObjectId> missing = new HashSet<>();
-    private long bytes;
-    private int entries;
+    private final Set<ObjectId> missingFiles = new HashSet<>();
+    private long totalLength;
+    private int entryCount;
 
     /**
      * Creates a reader for one commit.
@@ -69,7 +69,7 @@ public final class TreeReader {
 
     /** Returns the files that were omitted because of their size. Valid after {@link #read}. */
     public Set<ObjectId> missing() {
-        return missing;
+        return missingFiles;
     }
 
     /**
@@ -79,17 +79,17 @@ public final class TreeReader {
      */
     public CommitFiles read(Optional<Verified> signer) throws IOException, ExplainedException {
         try (TreeWalk walk = new TreeWalk(objects)) {
-            walk.addTree(root());
+            walk.addTree(findRootTree());
             walk.setRecursive(false);
             while (walk.next()) {
                 visit(walk);
             }
         }
-        for (Map.Entry<String, ObjectId> above :
+        for (Map.Entry<String, ObjectId> kustomization :
                 ShallowFetch.kustomizationsAbove(objects, commit, path).entrySet()) {
             // A clone made by an earlier version lacks this file until the next commit.
-            if (objects.has(above.getValue())) {
-                add(file(above.getKey(), above.getValue()).asContext());
+            if (objects.has(kustomization.getValue())) {
+                add(readFile(kustomization.getKey(), kustomization.getValue()).asContext());
             }
         }
         return new CommitFiles(
@@ -98,28 +98,28 @@ public final class TreeReader {
                 DisplayText.oneLine(commit.getShortMessage()),
                 files,
                 notes,
-                unread,
+                unreadDirectories,
                 signer);
     }
 
-    private ObjectId root() throws IOException, ExplainedException {
+    private ObjectId findRootTree() throws IOException, ExplainedException {
         if (path.isEmpty()) {
             return commit.getTree();
         }
-        try (TreeWalk found = TreeWalk.forPath(objects, path, commit.getTree())) {
-            if (found == null) {
+        try (TreeWalk entry = TreeWalk.forPath(objects, path, commit.getTree())) {
+            if (entry == null) {
                 throw new ExplainedException(
                         "Directory \"" + path + "\" not found in commit " + commit.name(),
                         "Push a file in this directory, or set the path to the directory that contains the specs.");
             }
-            if (found.getFileMode(0) != FileMode.TREE) {
+            if (entry.getFileMode(0) != FileMode.TREE) {
                 throw new ExplainedException(
-                        "\"" + path + "\" in commit " + commit.name() + " is " + kind(found.getFileMode(0))
+                        "\"" + path + "\" in commit " + commit.name() + " is " + describeMode(entry.getFileMode(0))
                                 + ", not a directory",
                         "Set the path to the directory that contains the specs; symbolic links and submodules are not"
                                 + " followed.");
             }
-            return found.getObjectId(0);
+            return entry.getObjectId(0);
         }
     }
 
@@ -127,7 +127,7 @@ public final class TreeReader {
         if (Thread.interrupted()) {
             throw new InterruptedIOException("reading of the commit cancelled");
         }
-        if (++entries > MAX_ENTRIES) {
+        if (++entryCount > MAX_ENTRIES) {
             throw new ExplainedException(
                     "Commit " + commit.name() + " has more than " + MAX_ENTRIES + " files and directories",
                     "Set the path to a directory that contains only specs.");
@@ -152,21 +152,21 @@ public final class TreeReader {
             add(
                     mode == FileMode.SYMLINK || mode == FileMode.GITLINK
                             ? rejectLink(fullPath, walk)
-                            : file(fullPath, walk.getObjectId(0)));
+                            : readFile(fullPath, walk.getObjectId(0)));
         } else if (SpecFileName.isKustomization(fullPath)
                 && (mode.getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE) {
-            add(file(fullPath, walk.getObjectId(0)).asContext());
+            add(readFile(fullPath, walk.getObjectId(0)).asContext());
         } else if (mode == FileMode.GITLINK) {
             skip(fullPath, "submodules are not followed; put the specs into this repository");
-        } else if (mode == FileMode.SYMLINK && leadsToDirectory(fullPath, walk.getObjectId(0))) {
+        } else if (mode == FileMode.SYMLINK && isLinkToDirectory(fullPath, walk.getObjectId(0))) {
             skip(fullPath, "symbolic links are not followed; put the specs into a directory at this path");
         }
     }
 
     private void add(SourceFile file) throws ExplainedException {
         files.add(file);
-        bytes += file.text().length();
-        if (files.size() > CommitSize.MAX_FILES || bytes > CommitSize.MAX_CHARACTERS) {
+        totalLength += file.text().length();
+        if (files.size() > CommitSize.MAX_FILES || totalLength > CommitSize.MAX_CHARACTERS) {
             throw new ExplainedException(
                     "Commit " + commit.name() + " has more than " + CommitSize.MAX_FILES + " YAML files, or more than "
                             + CommitSize.MAX_CHARACTERS / (1024 * 1024) + " MiB of YAML",
@@ -174,27 +174,27 @@ public final class TreeReader {
         }
     }
 
-    private SourceFile file(String fullPath, ObjectId id) throws IOException {
-        OptionalLong size = size(id);
+    private SourceFile readFile(String fullPath, ObjectId id) throws IOException {
+        OptionalLong size = readSize(id);
         if (size.isEmpty() || size.getAsLong() > LARGEST_FILE) {
             String sizeText = size.isPresent() ? size.getAsLong() + "" : "more than " + FetchFilter.LARGEST_FILE;
             return SourceFile.refused(
                     fullPath,
                     "the file has " + sizeText + " bytes; the maximum is " + LARGEST_FILE
                             + ": split it into several files",
-                    beginning(id));
+                    readPrefix(id));
         }
         ObjectLoader content = objects.open(id, Constants.OBJ_BLOB);
         return SourceFile.of(fullPath, content.getCachedBytes(LARGEST_FILE));
     }
 
     /** Returns a file's size without reading it; empty if the file was omitted because of its size. */
-    private OptionalLong size(ObjectId file) throws IOException {
+    private OptionalLong readSize(ObjectId file) throws IOException {
         try {
             return OptionalLong.of(objects.getObjectSize(file, Constants.OBJ_BLOB));
         } catch (MissingObjectException e) {
             if (mayBeMissing.test(file)) {
-                missing.add(file);
+                missingFiles.add(file);
                 return OptionalLong.empty();
             }
             throw e;
@@ -202,8 +202,8 @@ public final class TreeReader {
     }
 
     /** Reads the beginning of a file that is too large for a spec; empty if it exceeds {@link #MAX_INSPECTED_BYTES}. */
-    private byte[] beginning(ObjectId file) throws IOException {
-        OptionalLong size = size(file);
+    private byte[] readPrefix(ObjectId file) throws IOException {
+        OptionalLong size = readSize(file);
         if (size.isEmpty() || size.getAsLong() > MAX_INSPECTED_BYTES) {
             return new byte[0];
         }
@@ -216,54 +216,54 @@ public final class TreeReader {
         FileMode mode = walk.getFileMode(0);
         return SourceFile.refused(
                 fullPath,
-                "this is " + kind(mode) + ", which is not followed: replace it with the file",
-                mode == FileMode.SYMLINK ? target(fullPath, walk.getObjectId(0)) : new byte[0]);
+                "this is " + describeMode(mode) + ", which is not followed: replace it with the file",
+                mode == FileMode.SYMLINK ? readLinkTarget(fullPath, walk.getObjectId(0)) : new byte[0]);
     }
 
     /** Returns the content of a link's target, if the target is a file in this commit. */
-    private byte[] target(String link, ObjectId id) throws IOException {
-        Optional<String> resolved = resolved(link, id).filter(to -> !to.isEmpty());
-        if (resolved.isEmpty()) {
+    private byte[] readLinkTarget(String link, ObjectId id) throws IOException {
+        Optional<String> targetPath = resolveLink(link, id).filter(linkTarget -> !linkTarget.isEmpty());
+        if (targetPath.isEmpty()) {
             return new byte[0];
         }
-        try (TreeWalk found = TreeWalk.forPath(objects, resolved.get(), commit.getTree())) {
-            boolean file = found != null && (found.getFileMode(0).getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE;
-            return file ? beginning(found.getObjectId(0)) : new byte[0];
+        try (TreeWalk entry = TreeWalk.forPath(objects, targetPath.get(), commit.getTree())) {
+            boolean file = entry != null && (entry.getFileMode(0).getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE;
+            return file ? readPrefix(entry.getObjectId(0)) : new byte[0];
         }
     }
 
     private void skip(String fullPath, String reason) throws ExplainedException {
-        if (unread.size() >= CommitSize.MAX_FILES) {
+        if (unreadDirectories.size() >= CommitSize.MAX_FILES) {
             throw new ExplainedException(
                     "Commit " + commit.name() + " has more than " + CommitSize.MAX_FILES
                             + " submodules and symbolic links",
                     "Set the path to a directory that contains only specs.");
         }
-        unread.add(fullPath);
+        unreadDirectories.add(fullPath);
         notes.add(fullPath + " is skipped: " + reason);
     }
 
-    private boolean leadsToDirectory(String link, ObjectId target) throws IOException {
-        Optional<String> resolved = resolved(link, target);
-        if (resolved.isEmpty() || resolved.get().isEmpty()) {
-            return resolved.isPresent();
+    private boolean isLinkToDirectory(String link, ObjectId target) throws IOException {
+        Optional<String> targetPath = resolveLink(link, target);
+        if (targetPath.isEmpty() || targetPath.get().isEmpty()) {
+            return targetPath.isPresent();
         }
-        try (TreeWalk found = TreeWalk.forPath(objects, resolved.get(), commit.getTree())) {
-            return found != null && (found.getFileMode(0) == FileMode.TREE || found.getFileMode(0) == FileMode.GITLINK);
+        try (TreeWalk entry = TreeWalk.forPath(objects, targetPath.get(), commit.getTree())) {
+            return entry != null && (entry.getFileMode(0) == FileMode.TREE || entry.getFileMode(0) == FileMode.GITLINK);
         }
     }
 
-    private Optional<String> resolved(String link, ObjectId target) throws IOException {
-        OptionalLong size = size(target);
+    private Optional<String> resolveLink(String link, ObjectId target) throws IOException {
+        OptionalLong size = readSize(target);
         if (size.isEmpty() || size.getAsLong() > MAX_LINK_LENGTH) {
             return Optional.empty(); // no file system allows a link this long
         }
-        String to = new String(
+        String linkTarget = new String(
                 objects.open(target, Constants.OBJ_BLOB).getCachedBytes(MAX_LINK_LENGTH), StandardCharsets.UTF_8);
-        return RelativePath.resolve(link, to);
+        return RelativePath.resolve(link, linkTarget);
     }
 
-    private static String kind(FileMode mode) {
+    private static String describeMode(FileMode mode) {
         if (mode == FileMode.SYMLINK) {
             return "a symbolic link";
         }

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  *   <li>Nothing is changed while the previous owner still manages any of the objects.
  *   <li>Pods and PVCs get the labels that the daemon watches.
  *   <li>The other objects are applied.
- *   <li>The StatefulSet is recreated around its running pods, because most of its fields are immutable. This comes
- *       last, so that a daemon that is killed earlier starts over.
+ *   <li>The StatefulSet is recreated without deleting its pods, because most of its fields are immutable. This comes
+ *       last, so that the adoption starts over if the daemon is killed earlier.
  * </ol>
  *
  * <p>The pods are adopted in place. Migrating to new servers would need a second set of volumes, new client addresses,
@@ -37,19 +37,22 @@ import java.util.stream.Stream;
 public record Adoption(
         KubernetesClient client, RecentWrites writes, ObjectChanges changes, StatefulSetOperations statefulSets) {
     /** Whether the StatefulSet still belongs to the previous owner. */
-    public static boolean isPending(ObjectNames names, EnsembleObjects live) {
-        return live.statefulSet().filter(set -> !names.isOurs(set)).isPresent();
+    public static boolean isPending(ObjectNames names, EnsembleObjects liveObjects) {
+        return liveObjects
+                .statefulSet()
+                .filter(statefulSet -> !names.isOurs(statefulSet))
+                .isPresent();
     }
 
     /**
      * Takes over all objects.
      *
-     * @param live the objects, freshly read from the API server
+     * @param liveObjects the objects, freshly read from the API server
      */
-    public Outcome take(Desired desired, Shape shape, EnsembleObjects live, EnsembleStep.Apply step) {
+    public Outcome take(Desired desired, Shape shape, EnsembleObjects liveObjects, EnsembleStep.Apply step) {
         ObjectNames names = ObjectNames.of(desired);
         Optional<PreviousOwner> owner =
-                PreviousOwner.of(live.all().filter(names::isNamed).toList());
+                PreviousOwner.of(liveObjects.all().filter(names::isNamed).toList());
         if (owner.isPresent()) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
@@ -58,14 +61,14 @@ public record Adoption(
                             + owner.get().releaseInstructions());
         }
         return ApiFailure.expecting("adopt " + names.id(), () -> {
-            Stream.concat(live.pods().stream(), live.claims().stream())
+            Stream.concat(liveObjects.pods().stream(), liveObjects.claims().stream())
                     .filter(object -> !names.isOurs(object))
-                    .forEach(object -> label(names, object));
-            List<ObjectState> others = step.objects().stream()
+                    .forEach(object -> addLabels(names, object));
+            List<ObjectState> otherObjects = step.objects().stream()
                     .filter(object -> !object.kind().equals("StatefulSet"))
                     .toList();
-            Outcome applied = changes.apply(names, Manifests.of(desired, shape), others);
-            return applied.isApplied() ? recreate(desired, shape, step) : applied;
+            Outcome outcome = changes.apply(names, Manifests.of(desired, shape), otherObjects);
+            return outcome.isApplied() ? recreate(desired, shape, step) : outcome;
         });
     }
 
@@ -73,18 +76,18 @@ public record Adoption(
         return step.objects().stream()
                 .filter(object -> object.kind().equals("StatefulSet"))
                 .findFirst()
-                .map(set -> statefulSets.rebuild(
-                        desired, shape, new EnsembleStep.RecreateStatefulSet(step.replicas(), set.version())))
+                .map(statefulSet -> statefulSets.rebuild(
+                        desired, shape, new EnsembleStep.RecreateStatefulSet(step.replicas(), statefulSet.version())))
                 .orElseGet(Outcome.Applied::new);
     }
 
-    private void label(ObjectNames names, HasMetadata object) {
-        HasMetadata labelled = MergePatch.apply(
+    private void addLabels(ObjectNames names, HasMetadata object) {
+        HasMetadata patchedObject = MergePatch.apply(
                 client,
                 client.resource(object),
                 Map.of("metadata", Map.of("uid", object.getMetadata().getUid(), "labels", names.selector())));
-        if (labelled != null) {
-            writes.wrote(names, labelled);
+        if (patchedObject != null) {
+            writes.wrote(names, patchedObject);
         }
     }
 }

@@ -39,7 +39,7 @@ public record Claims(KubernetesClient client) {
                 .getItems()
                 .stream()
                 .filter(claim -> names.claim(claim.getMetadata().getName())
-                        .filter(place -> members.test(place.member()))
+                        .filter(claimName -> members.test(claimName.member()))
                         .isPresent())
                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                 .toList();
@@ -48,20 +48,20 @@ public record Claims(KubernetesClient client) {
     /** Whether any of the given members already has a PVC, with or without our labels. Such a PVC may contain data. */
     public boolean existBefore(ObjectNames names, Collection<Integer> members) {
         return members.stream()
-                .map(member -> claimsOf(names, member))
+                .map(member -> claimResources(names, member))
                 .flatMap(claims -> claims)
                 .anyMatch(claim -> claim.get() != null);
     }
 
     /** Adds the ensemble's labels to a member's restored PVCs, so that the user who restored them does not have to. */
-    void label(ObjectNames names, int member) {
-        claimsOf(names, member)
+    void addLabels(ObjectNames names, int member) {
+        claimResources(names, member)
                 .filter(claim -> claim.get() != null)
                 .forEach(claim ->
                         MergePatch.apply(client, claim, Map.of("metadata", Map.of("labels", names.selector()))));
     }
 
-    private Stream<Resource<PersistentVolumeClaim>> claimsOf(ObjectNames names, int member) {
+    private Stream<Resource<PersistentVolumeClaim>> claimResources(ObjectNames names, int member) {
         return Stream.of(names.dataClaim(), names.logClaim()).map(template -> client.persistentVolumeClaims()
                 .inNamespace(names.id().namespace())
                 .withName(template + "-" + names.pod(member)));
@@ -70,7 +70,7 @@ public record Claims(KubernetesClient client) {
     /** Checks that the volumes behind the given PVCs, which hold server data, survive the deletion of the PVCs. */
     public Outcome checkRetained(ObjectNames names, List<String> claims) {
         return ApiFailure.expecting("read the reclaim policy of the volumes", () -> {
-            List<String> lost = of(names, member -> true).stream()
+            List<String> unretainedVolumes = of(names, member -> true).stream()
                     .filter(claim -> claims.contains(claim.getMetadata().getName()))
                     .map(claim -> client.persistentVolumes()
                             .withName(claim.getSpec().getVolumeName())
@@ -79,12 +79,12 @@ public record Claims(KubernetesClient client) {
                     .filter(volume -> !RETAIN.equals(volume.getSpec().getPersistentVolumeReclaimPolicy()))
                     .map(Claims::name)
                     .toList();
-            return lost.isEmpty()
+            return unretainedVolumes.isEmpty()
                     ? new Outcome.Applied()
                     : new Outcome.Blocked(
                             Gate.VOLUME_REPLACEMENT,
                             "the old volumes would be deleted with their PVCs, and the data on them. To keep them:"
-                                    + " kubectl patch persistentvolume " + String.join(" ", lost)
+                                    + " kubectl patch persistentvolume " + String.join(" ", unretainedVolumes)
                                     + " --field-manager=" + Requests.FIELD_MANAGER
                                     + " -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. If they need not be"
                                     + " kept, set spec.storage.deletionPolicy to Delete");
@@ -96,20 +96,20 @@ public record Claims(KubernetesClient client) {
     }
 
     /** Dry-runs the deletion of the given PVCs. */
-    public Outcome tryDelete(List<PersistentVolumeClaim> read) {
+    public Outcome tryDelete(List<PersistentVolumeClaim> observedClaims) {
         return ApiFailure.expecting("delete the PVCs of a member whose volumes are replaced", () -> {
-            read.forEach(claim -> client.resource(claim).dryRun().delete());
+            observedClaims.forEach(claim -> client.resource(claim).dryRun().delete());
             return new Outcome.Applied();
         });
     }
 
     /**
-     * Deletes PVCs, unless they have changed since they were read. The daemon has this RBAC permission only where it
-     * was explicitly granted.
+     * Deletes PVCs, unless they have changed since they were read. The daemon has permission to do so only in
+     * namespaces where it was explicitly granted.
      */
-    public Outcome delete(ObjectNames names, List<PersistentVolumeClaim> read) {
+    public Outcome delete(ObjectNames names, List<PersistentVolumeClaim> observedClaims) {
         return ApiFailure.expecting("delete the PVCs of members", () -> {
-            for (PersistentVolumeClaim claim : read) {
+            for (PersistentVolumeClaim claim : observedClaims) {
                 LogEntry.of("deleting claim")
                         .with(LogKey.NAME, claim.getMetadata().getName())
                         .with(LogKey.ENSEMBLE, names.id())

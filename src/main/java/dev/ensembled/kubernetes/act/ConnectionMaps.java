@@ -34,27 +34,27 @@ import org.jboss.logging.Logger;
  */
 public final class ConnectionMaps {
     private static final Logger LOG = Logger.getLogger(ConnectionMaps.class);
-    private static final Duration RETRY = Duration.ofMinutes(1);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     private final KubernetesClient client;
-    private final PerEnsemble<Instant> retries;
+    private final PerEnsemble<Instant> retryTimes;
     private final Clock clock;
 
     public ConnectionMaps(KubernetesClient client, InMemoryState state, Clock clock) {
         this.client = client;
-        this.retries = state.perEnsemble();
+        this.retryTimes = state.perEnsemble();
         this.clock = clock;
     }
 
     /**
-     * Writes the strings to the ConfigMap. It is written only while the StatefulSet exists, so that it does not outlive
-     * a teardown.
+     * Writes the connection strings to the ConfigMap. The ConfigMap is written only while the StatefulSet exists, so
+     * that it does not outlive a teardown.
      */
-    public void publish(ObjectNames names, Connection connection, EnsembleObjects cached) {
-        ConfigMap desired = desired(names, connection);
-        if (cached.statefulSet().isEmpty()
-                || isCurrent(desired, cached.find("ConfigMap", names.connection()))
-                || clock.instant().isBefore(retries.getOrDefault(names.id(), Instant.MIN))) {
+    public void publish(ObjectNames names, Connection connection, EnsembleObjects cachedObjects) {
+        ConfigMap desired = buildConfigMap(names, connection);
+        if (cachedObjects.statefulSet().isEmpty()
+                || isCurrent(desired, cachedObjects.find("ConfigMap", names.connection()))
+                || clock.instant().isBefore(retryTimes.getOrDefault(names.id(), Instant.MIN))) {
             return;
         }
         try {
@@ -62,18 +62,19 @@ public final class ConnectionMaps {
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (!failure.isConflict()) {
-                postpone(names, failure.explained());
+                scheduleRetry(names, failure.explained());
             }
         } catch (RetryLaterException e) {
-            postpone(names, e.getMessage());
+            scheduleRetry(names, e.getMessage());
         }
     }
 
     private void write(ObjectNames names, ConfigMap desired) {
         Optional<ConfigMap> existing =
                 Optional.ofNullable(client.resource(desired).get());
-        if (existing.filter(map -> !ObjectChanges.isOurs(names, map)).isPresent()) {
-            postpone(names, "a ConfigMap of that name is not managed by ensembled: delete or rename it");
+        if (existing.filter(configMap -> !ObjectChanges.isOurs(names, configMap))
+                .isPresent()) {
+            scheduleRetry(names, "a ConfigMap of that name is not managed by ensembled: delete or rename it");
         } else if (!isCurrent(desired, existing)) {
             client.resource(Precondition.on(existing, desired))
                     .fieldManager(RecentWrites.FIELD_MANAGER)
@@ -83,7 +84,7 @@ public final class ConnectionMaps {
     }
 
     private static boolean isCurrent(ConfigMap desired, Optional<? extends HasMetadata> existing) {
-        return existing.filter(map -> Drift.between(CanonicalJson.tree(desired), CanonicalJson.tree(map))
+        return existing.filter(configMap -> Drift.between(CanonicalJson.tree(desired), CanonicalJson.tree(configMap))
                         .isEmpty())
                 .isPresent();
     }
@@ -92,7 +93,7 @@ public final class ConnectionMaps {
      * Builds the ConfigMap. Its digest reveals a removed key or label, which comparing only the desired fields would
      * miss.
      */
-    private static ConfigMap desired(ObjectNames names, Connection connection) {
+    private static ConfigMap buildConfigMap(ObjectNames names, Connection connection) {
         var labels = names.labels("connection");
         return new ConfigMapBuilder()
                 .withNewMetadata()
@@ -106,8 +107,8 @@ public final class ConnectionMaps {
                 .build();
     }
 
-    private void postpone(ObjectNames names, String reason) {
-        retries.put(names.id(), clock.instant().plus(RETRY));
+    private void scheduleRetry(ObjectNames names, String reason) {
+        retryTimes.put(names.id(), clock.instant().plus(RETRY_DELAY));
         LogEntry.of("cannot publish the connection strings")
                 .with(LogKey.ENSEMBLE, names.id())
                 .with(LogKey.NAME, names.connection())

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the shape that an ensemble's objects must have now. Only a scale-down step reduces the replicas, no matter
- * which client added them.
+ * Computes the shape that an ensemble's objects must currently have. Only a scale-down step reduces the replica count,
+ * no matter which client increased it.
  */
 public record CurrentShapes(FreshObjects fresh, Claims claims, ServerSecrets secrets) {
     /**
@@ -25,45 +25,51 @@ public record CurrentShapes(FreshObjects fresh, Claims claims, ServerSecrets sec
      * @param replicas the desired number of replicas
      */
     public Shape of(Desired desired, int replicas) {
-        return of(desired, servers(ObjectNames.of(desired)), replicas);
+        return of(desired, readWorkload(ObjectNames.of(desired)), replicas);
     }
 
     /** Returns the shape, based on objects that were already read. */
-    public Shape of(Desired desired, Workload servers, int replicas) {
+    public Shape of(Desired desired, Workload workload, int replicas) {
         ObjectNames names = ObjectNames.of(desired);
         Shape shape =
-                ObjectShapes.of(desired, servers, replicas, secrets.superUser().fingerprint(names));
-        return secrets.fingerprinted(shape, desired, servers);
+                ObjectShapes.of(desired, workload, replicas, secrets.superUser().fingerprint(names));
+        return secrets.withFingerprints(shape, desired, workload);
     }
 
     /**
      * Returns the manifests with the released pod template; empty if there is none, or if it equals the desired one.
      */
-    public Optional<Manifests> holding(ObjectNames names, Manifests wanted, EnsembleObjects live) {
+    public Optional<Manifests> holding(ObjectNames names, Manifests desiredManifests, EnsembleObjects liveObjects) {
         // If the StatefulSet was applied from these manifests, any difference in its template comes from a different
         // field manager.
-        if (live.statefulSet()
-                .filter(set -> !names.isOurs(set) || ObjectStates.isAppliedFrom(wanted.statefulSet(), set))
+        if (liveObjects
+                .statefulSet()
+                .filter(statefulSet -> !names.isOurs(statefulSet)
+                        || ObjectStates.isAppliedFrom(desiredManifests.statefulSet(), statefulSet))
                 .isPresent()) {
             return Optional.empty();
         }
         List<String> passwords = secrets.superUser().passwords(names);
         return ReleasedTemplate.find(
-                        names, live.statefulSet(), live.configMaps(), RecentWrites.FIELD_MANAGER, passwords)
-                .filter(released -> released.differsFrom(wanted.statefulSet()))
-                .map(released ->
-                        wanted.holding(names, released, passwords.stream().findFirst()));
+                        names,
+                        liveObjects.statefulSet(),
+                        liveObjects.configMaps(),
+                        RecentWrites.FIELD_MANAGER,
+                        passwords)
+                .filter(template -> template.differsFrom(desiredManifests.statefulSet()))
+                .map(template -> desiredManifests.holding(
+                        names, template, passwords.stream().findFirst()));
     }
 
-    /** Returns the manifests with the pod template left unchanged. */
-    Manifests released(Desired desired, Shape shape) {
+    /** Returns the manifests with the currently released pod template. */
+    Manifests releasedManifests(Desired desired, Shape shape) {
         ObjectNames names = ObjectNames.of(desired);
-        Manifests wanted = Manifests.of(desired, shape);
-        return holding(names, wanted, fresh.read(names)).orElse(wanted);
+        Manifests desiredManifests = Manifests.of(desired, shape);
+        return holding(names, desiredManifests, fresh.read(names)).orElse(desiredManifests);
     }
 
     /** Reads the current workload from the API server. */
-    Workload servers(ObjectNames names) {
+    Workload readWorkload(ObjectNames names) {
         return new Workload(fresh.statefulSet(names), () -> fresh.pods(names), () -> fresh.claims(names));
     }
 }

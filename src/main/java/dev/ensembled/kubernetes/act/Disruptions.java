@@ -26,21 +26,21 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
      * concurrent status update by the kubelet would fail the call and leave the PDB blocked.
      */
     public Outcome evict(ObjectNames names, Instance instance) {
-        Pod pod = read(names, instance);
+        Pod pod = readPod(names, instance);
         if (pod == null
                 || !pod.getMetadata().getUid().equals(instance.uid())
                 || !pod.getMetadata().getResourceVersion().equals(instance.version())) {
             return new Outcome.Stale("pod " + instance.name() + " changed since it was observed");
         }
-        Outcome next = new NextPod(client).tryCreation(names, pod);
-        if (!next.isApplied()) {
-            return next;
+        Outcome admission = new NextPod(client).tryCreation(names, pod);
+        if (!admission.isApplied()) {
+            return admission;
         }
         return send(
                 names,
                 instance,
                 "evict",
-                () -> client.raw(path(names, instance) + "/eviction", "POST", eviction(names, instance)));
+                () -> client.raw(podPath(names, instance) + "/eviction", "POST", buildEviction(names, instance)));
     }
 
     /**
@@ -49,38 +49,41 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
      */
     public Outcome tryEviction(ObjectNames names, Instance instance) {
         try {
-            String response =
-                    client.raw(path(names, instance) + "/eviction?dryRun=All", "POST", eviction(names, instance));
-            Pod pod = response == null ? null : read(names, instance);
+            String response = client.raw(
+                    podPath(names, instance) + "/eviction?dryRun=All", "POST", buildEviction(names, instance));
+            Pod pod = response == null ? null : readPod(names, instance);
             return pod == null
                     ? new Outcome.Stale("pod " + instance.name() + " no longer exists")
                     : new NextPod(client).tryCreation(names, pod);
         } catch (KubernetesClientException e) {
-            return refused(instance, "try the eviction of", new ApiFailure(e));
+            return toOutcome(instance, "try the eviction of", new ApiFailure(e));
         }
     }
 
-    private Pod read(ObjectNames names, Instance instance) {
+    private Pod readPod(ObjectNames names, Instance instance) {
         return client.pods()
                 .inNamespace(names.id().namespace())
                 .withName(instance.name())
                 .get();
     }
 
-    private static Eviction eviction(ObjectNames names, Instance instance) {
+    private static Eviction buildEviction(ObjectNames names, Instance instance) {
         return new EvictionBuilder()
                 .withNewMetadata()
                 .withNamespace(names.id().namespace())
                 .withName(instance.name())
                 .endMetadata()
-                .withDeleteOptions(sameUid(instance).build())
+                .withDeleteOptions(uidPrecondition(instance).build())
                 .build();
     }
 
     /** Deletes a pod whose server is not serving. */
     public Outcome delete(ObjectNames names, Instance instance) {
         return send(
-                names, instance, "delete", () -> client.raw(path(names, instance), "DELETE", sameVersion(instance)));
+                names,
+                instance,
+                "delete",
+                () -> client.raw(podPath(names, instance), "DELETE", versionPrecondition(instance)));
     }
 
     private interface Call {
@@ -95,14 +98,14 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
             writes.asked(names, instance.name(), instance.uid());
             return new Outcome.Applied();
         } catch (KubernetesClientException e) {
-            return refused(instance, action, new ApiFailure(e));
+            return toOutcome(instance, action, new ApiFailure(e));
         }
     }
 
-    private static Outcome refused(Instance instance, String action, ApiFailure failure) {
-        Optional<Outcome> blocked = failure.blockedByBudget();
-        if (blocked.isPresent()) {
-            return blocked.get();
+    private static Outcome toOutcome(Instance instance, String action, ApiFailure failure) {
+        Optional<Outcome> pdbOutcome = failure.blockedByBudget();
+        if (pdbOutcome.isPresent()) {
+            return pdbOutcome.get();
         }
         Optional<String> message = failure.refusedByAdmission();
         if (message.isPresent()) {
@@ -117,19 +120,19 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
         throw failure.retryLater(action + " pod " + instance.name());
     }
 
-    private static String path(ObjectNames names, Instance instance) {
+    private static String podPath(ObjectNames names, Instance instance) {
         return "/api/v1/namespaces/" + names.id().namespace() + "/pods/" + instance.name();
     }
 
-    private static DeleteOptions sameVersion(Instance instance) {
-        return sameUid(instance)
+    private static DeleteOptions versionPrecondition(Instance instance) {
+        return uidPrecondition(instance)
                 .editPreconditions()
                 .withResourceVersion(instance.version())
                 .endPreconditions()
                 .build();
     }
 
-    private static DeleteOptionsBuilder sameUid(Instance instance) {
+    private static DeleteOptionsBuilder uidPrecondition(Instance instance) {
         return new DeleteOptionsBuilder()
                 .withApiVersion("v1")
                 .withKind("DeleteOptions")

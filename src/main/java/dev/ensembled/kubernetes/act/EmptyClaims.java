@@ -18,8 +18,8 @@ import java.util.TreeMap;
  * An ensemble's PVCs for which no volume was provisioned, for example because their storage class does not exist. A PVC
  * is immutable, so it has to be replaced.
  *
- * <p>Once the StatefulSet is deleted, it is made the owner of these PVCs, so that the garbage collector deletes them.
- * The daemon itself has no permission to delete PVCs, because that permission would also cover PVCs with data.
+ * <p>After the StatefulSet is deleted, it is set as the owner of these PVCs, so that the garbage collector deletes
+ * them. The daemon itself has no permission to delete PVCs, because that permission would also cover PVCs with data.
  */
 record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVolumeClaim> claims) {
 
@@ -36,24 +36,24 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
     }
 
     /** Excludes the PVCs of a new claim template, which are created before the StatefulSet that has the template. */
-    private static boolean isFromTemplateOf(StatefulSet set, PersistentVolumeClaim claim) {
-        return set.getSpec().getVolumeClaimTemplates().stream().anyMatch(template -> claim.getMetadata()
+    private static boolean isFromTemplateOf(StatefulSet statefulSet, PersistentVolumeClaim claim) {
+        return statefulSet.getSpec().getVolumeClaimTemplates().stream().anyMatch(template -> claim.getMetadata()
                 .getName()
                 .startsWith(template.getMetadata().getName() + "-"
-                        + set.getMetadata().getName() + "-"));
+                        + statefulSet.getMetadata().getName() + "-"));
     }
 
-    /** Dry-runs the release, so that a rejection is known before anything has changed. */
+    /** Dry-runs {@link #release}, so that a rejection is detected before anything has changed. */
     void tryRelease() {
-        patch(List.of("All"));
+        setOwnerReference(List.of("All"));
     }
 
     /** Hands the PVCs to the garbage collector. Fails if a PVC has changed, because it may have a volume by now. */
     void release() {
-        patch(List.of());
+        setOwnerReference(List.of());
     }
 
-    private void patch(List<String> dryRun) {
+    private void setOwnerReference(List<String> dryRun) {
         PatchContext context = new PatchContext.Builder()
                 .withPatchType(PatchType.JSON_MERGE)
                 .withFieldManager(RecentWrites.FIELD_MANAGER)
@@ -73,11 +73,12 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
         }
     }
 
-    boolean areGone() {
+    boolean areDeleted() {
         return claims.stream().allMatch(claim -> {
-            PersistentVolumeClaim existing = client.resource(claim).get();
-            return existing == null
-                    || !existing.getMetadata()
+            PersistentVolumeClaim liveClaim = client.resource(claim).get();
+            return liveClaim == null
+                    || !liveClaim
+                            .getMetadata()
                             .getUid()
                             .equals(claim.getMetadata().getUid());
         });

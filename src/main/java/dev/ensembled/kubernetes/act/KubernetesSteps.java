@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * killed between two of them can find the remaining work. The other classes of this package make the changes.
  */
 public final class KubernetesSteps {
-    private final FreshObjects fresh;
+    private final FreshObjects freshObjects;
     private final Administration administration;
     private final ServerSecrets secrets;
     private final CurrentShapes shapes;
@@ -45,7 +45,7 @@ public final class KubernetesSteps {
             CurrentShapes shapes,
             RecentWrites writes,
             DriftConflict conflict) {
-        this.fresh = shapes.fresh();
+        this.freshObjects = shapes.fresh();
         this.administration = administration;
         this.secrets = shapes.secrets();
         this.shapes = shapes;
@@ -77,43 +77,46 @@ public final class KubernetesSteps {
          */
         @Override
         public Outcome visit(EnsembleStep.Apply step) {
-            Workload servers = shapes.servers(names);
+            Workload workload = shapes.readWorkload(names);
             boolean writesTemplate =
-                    step.releases() || servers.set().filter(names::isOurs).isEmpty();
+                    step.releases() || workload.set().filter(names::isOurs).isEmpty();
             boolean hasSecrets =
                     step.objects().stream().anyMatch(object -> object.kind().equals("Secret"));
-            Outcome ensured = writesTemplate || hasSecrets ? secrets.ensure(desired, servers) : new Outcome.Applied();
-            if (!ensured.isApplied() && writesTemplate && !isRestored(step)) {
-                return ensured;
+            Outcome secretsOutcome =
+                    writesTemplate || hasSecrets ? secrets.ensure(desired, workload) : new Outcome.Applied();
+            if (!secretsOutcome.isApplied() && writesTemplate && !isRestoringStatefulSet(step)) {
+                return secretsOutcome;
             }
-            Outcome applied = apply(step, shapes.of(desired, step.replicas()).tolerating(step.tolerated()));
-            return ensured.isApplied() ? applied : ensured;
+            Outcome applyOutcome =
+                    apply(step, shapes.of(desired, step.replicas()).tolerating(step.tolerated()));
+            return secretsOutcome.isApplied() ? applyOutcome : secretsOutcome;
         }
 
         /** Whether a missing StatefulSet is being recreated from the copy of its released template. */
-        private boolean isRestored(EnsembleStep.Apply step) {
+        private boolean isRestoringStatefulSet(EnsembleStep.Apply step) {
             return !step.releases()
                     && shapes.holding(
                                     names,
                                     Manifests.of(desired, shapes.of(desired, step.replicas())),
-                                    fresh.read(names))
+                                    freshObjects.read(names))
                             .isPresent();
         }
 
         private Outcome apply(EnsembleStep.Apply step, Shape shape) {
             if (names.adopted().isPresent()) {
-                EnsembleObjects live = fresh.read(names);
-                if (Adoption.isPending(names, live)) {
-                    return adoption.take(desired, shape, live, step);
+                EnsembleObjects liveObjects = freshObjects.read(names);
+                if (Adoption.isPending(names, liveObjects)) {
+                    return adoption.take(desired, shape, liveObjects, step);
                 }
             }
             if (!step.releases()) {
-                return changes.apply(names, shapes.released(desired, shape), step.objects());
+                return changes.apply(names, shapes.releasedManifests(desired, shape), step.objects());
             }
-            Manifests wanted = Manifests.of(desired, shape);
-            Outcome admitted = nextPod.tryRelease(names, wanted.statefulSet());
-            Outcome released = admitted.isApplied() ? changes.apply(names, wanted, step.objects()) : admitted;
-            return released.isApplied() ? changes.deleteCopyOfTemplate(names) : released;
+            Manifests manifests = Manifests.of(desired, shape);
+            Outcome admission = nextPod.tryRelease(names, manifests.statefulSet());
+            Outcome releaseOutcome =
+                    admission.isApplied() ? changes.apply(names, manifests, step.objects()) : admission;
+            return releaseOutcome.isApplied() ? changes.deleteTemplateCopy(names) : releaseOutcome;
         }
 
         @Override
@@ -128,13 +131,13 @@ public final class KubernetesSteps {
 
         @Override
         public Outcome visit(EnsembleStep.Reconfigure step) {
-            Outcome noPlainClients = step.change() == MembershipChange.CLOSE_PLAIN_PORT
-                    ? new PlainClients(administration).checkDisconnected(names, fresh.read(names))
+            Outcome clientCheck = step.change() == MembershipChange.CLOSE_PLAIN_PORT
+                    ? new PlainClients(administration).checkDisconnected(names, freshObjects.read(names))
                     : new Outcome.Applied();
-            return noPlainClients.isApplied()
+            return clientCheck.isApplied()
                     ? administration.reconfigure(
                             step, names::endpoint, secrets.superUser().passwords(names))
-                    : noPlainClients;
+                    : clientCheck;
         }
 
         /**
@@ -143,17 +146,17 @@ public final class KubernetesSteps {
          */
         @Override
         public Outcome visit(EnsembleStep.ScaleDown step) {
-            Outcome volumes = mayDeleteVolumes() ? deleteVolumes(step) : new Outcome.Applied();
-            return volumes.isApplied()
+            Outcome volumeOutcome = shouldDeleteVolumes() ? deleteVolumes(step) : new Outcome.Applied();
+            return volumeOutcome.isApplied()
                     ? statefulSets.scaleDown(
                             names,
-                            shapes.released(
+                            shapes.releasedManifests(
                                     desired, shapes.of(desired, step.replicas()).withReplicaCount(step.replicas())),
                             step)
-                    : volumes;
+                    : volumeOutcome;
         }
 
-        private boolean mayDeleteVolumes() {
+        private boolean shouldDeleteVolumes() {
             return desired.spec().storage().deletionPolicy() == DeletionPolicy.Delete;
         }
 
@@ -162,9 +165,9 @@ public final class KubernetesSteps {
          * included.
          */
         private Outcome deleteVolumes(EnsembleStep.ScaleDown step) {
-            List<PersistentVolumeClaim> read = claims.of(names, step.members()::contains);
+            List<PersistentVolumeClaim> memberClaims = claims.of(names, step.members()::contains);
             return statefulSets.isAsObserved(names, step)
-                    ? claims.delete(names, read)
+                    ? claims.delete(names, memberClaims)
                     : new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
         }
 
@@ -204,13 +207,15 @@ public final class KubernetesSteps {
          */
         @Override
         public Outcome visit(MemberStep.ReplaceVolumes step) {
-            List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member()).stream()
+            List<PersistentVolumeClaim> memberClaims = claims.of(names, member -> member == step.member()).stream()
                     .filter(claim -> step.due().contains(claim.getMetadata().getName()))
                     .toList();
-            Outcome kept = mayDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.retained());
-            Outcome permitted = kept.isApplied() ? claims.tryDelete(read) : kept;
-            Outcome evicted = permitted.isApplied() ? disruptions.evict(names, step.instance()) : permitted;
-            return evicted.isApplied() ? claims.delete(names, read) : evicted;
+            Outcome retentionCheck =
+                    shouldDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.retained());
+            Outcome dryRunOutcome = retentionCheck.isApplied() ? claims.tryDelete(memberClaims) : retentionCheck;
+            Outcome evictionOutcome =
+                    dryRunOutcome.isApplied() ? disruptions.evict(names, step.instance()) : dryRunOutcome;
+            return evictionOutcome.isApplied() ? claims.delete(names, memberClaims) : evictionOutcome;
         }
 
         /**
@@ -220,15 +225,16 @@ public final class KubernetesSteps {
          */
         @Override
         public Outcome visit(MemberStep.Rebuild step) {
-            List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member());
-            List<PersistentVolumeClaim> ordered = Stream.concat(step.intact().stream(), step.lost().stream())
-                    .flatMap(name -> read.stream()
+            List<PersistentVolumeClaim> memberClaims = claims.of(names, member -> member == step.member());
+            List<PersistentVolumeClaim> orderedClaims = Stream.concat(step.intact().stream(), step.lost().stream())
+                    .flatMap(name -> memberClaims.stream()
                             .filter(claim -> claim.getMetadata().getName().equals(name)))
                     .toList();
-            Outcome kept = mayDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.intact());
-            Outcome deleted = kept.isApplied() ? claims.delete(names, ordered) : kept;
-            Outcome podDeleted = deleted.isApplied() ? disruptions.delete(names, step.instance()) : deleted;
-            return deleted.isApplied() && podDeleted.isStale() ? deleted : podDeleted;
+            Outcome retentionCheck =
+                    shouldDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.intact());
+            Outcome claimOutcome = retentionCheck.isApplied() ? claims.delete(names, orderedClaims) : retentionCheck;
+            Outcome podOutcome = claimOutcome.isApplied() ? disruptions.delete(names, step.instance()) : claimOutcome;
+            return claimOutcome.isApplied() && podOutcome.isStale() ? claimOutcome : podOutcome;
         }
 
         @Override

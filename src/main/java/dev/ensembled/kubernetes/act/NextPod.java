@@ -14,9 +14,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
 
 /**
- * Checks that the pod that would replace a server's current pod would be admitted. A quota, a limit range, the Pod
- * Security Standard or a webhook may reject it, even though the current pod was accepted. The server would then be
- * gone, and no revert would bring it back.
+ * Checks that a server's replacement pod would pass admission. A quota, a limit range, the Pod Security Standard or a
+ * webhook may reject it, even though the current pod was accepted. The server would then stay down, and no revert would
+ * bring it back.
  */
 record NextPod(KubernetesClient client) {
     private static final String NO_PERMISSION = "cannot create resource \"pods\"";
@@ -26,74 +26,79 @@ record NextPod(KubernetesClient client) {
      * Dry-runs the creation of the replacement pod. It has the same name as the current pod, so a conflict means that
      * it was accepted: admission runs before the name is checked.
      */
-    Outcome tryCreation(ObjectNames names, Pod current) {
-        return tryCreation(names, new FreshObjects(client).statefulSet(names), current, false);
+    Outcome tryCreation(ObjectNames names, Pod currentPod) {
+        return tryCreation(names, new FreshObjects(client).statefulSet(names), currentPod, false);
     }
 
     /**
-     * Dry-runs a pod from a template that is about to be released. If admission rejected the template, no lost pod
-     * would come back.
+     * Dry-runs the creation of a pod from a template that is about to be released. If admission rejected the template,
+     * lost pods could not be recreated.
      */
-    Outcome tryRelease(ObjectNames names, StatefulSet wanted) {
-        return tryFirstPod(names, wanted, false);
+    Outcome tryRelease(ObjectNames names, StatefulSet desiredSet) {
+        return tryFirstPod(names, desiredSet, false);
     }
 
-    /** Dry-runs a pod that the daemon will create itself, so a missing RBAC permission also counts as a rejection. */
-    Outcome tryOwnCreation(ObjectNames names, StatefulSet wanted) {
-        return tryFirstPod(names, wanted, true);
+    /**
+     * Dry-runs the creation of a pod that the daemon will create itself. A missing RBAC permission therefore also
+     * counts as a rejection.
+     */
+    Outcome tryCreationByDaemon(ObjectNames names, StatefulSet desiredSet) {
+        return tryFirstPod(names, desiredSet, true);
     }
 
-    private Outcome tryFirstPod(ObjectNames names, StatefulSet wanted, boolean byDaemon) {
-        FreshObjects fresh = new FreshObjects(client);
-        Optional<StatefulSet> set = fresh.statefulSet(names)
-                .map(live ->
-                        new StatefulSetBuilder(live).withSpec(wanted.getSpec()).build());
-        // Listed pods are reduced, but the quota check needs the current pod's resources, so read it in full.
-        return fresh.pods(names).stream()
+    private Outcome tryFirstPod(ObjectNames names, StatefulSet desiredSet, boolean createdByDaemon) {
+        FreshObjects freshObjects = new FreshObjects(client);
+        Optional<StatefulSet> statefulSet = freshObjects.statefulSet(names).map(liveSet -> new StatefulSetBuilder(
+                        liveSet)
+                .withSpec(desiredSet.getSpec())
+                .build());
+        // Listed pods lack most fields. The quota check needs the current pod's resources, so read it in full.
+        return freshObjects.pods(names).stream()
                 .filter(pod -> !pod.isMarkedForDeletion())
                 .findFirst()
                 .map(pod -> client.pods()
                         .inNamespace(names.id().namespace())
                         .withName(pod.getMetadata().getName())
                         .get())
-                .map(current -> tryCreation(names, set, current, byDaemon))
+                .map(currentPod -> tryCreation(names, statefulSet, currentPod, createdByDaemon))
                 .orElseGet(Outcome.Applied::new);
     }
 
-    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod current, boolean byDaemon) {
+    private Outcome tryCreation(
+            ObjectNames names, Optional<StatefulSet> statefulSet, Pod currentPod, boolean createdByDaemon) {
         try {
-            set.ifPresent(found -> client.raw(
+            statefulSet.ifPresent(owner -> client.raw(
                     "/api/v1/namespaces/" + names.id().namespace() + "/pods?dryRun=All",
                     "POST",
-                    new StatefulSetPods(found).pod(current.getMetadata().getName())));
+                    new StatefulSetPods(owner).pod(currentPod.getMetadata().getName())));
             return new Outcome.Applied();
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            if (byDaemon && failure.message().contains(NO_PERMISSION)) {
+            if (createdByDaemon && failure.message().contains(NO_PERMISSION)) {
                 return new Outcome.Blocked(
                         Gate.REFUSED_BY_API,
                         "while the log volume is added, ensembled has to create the pods itself: "
                                 + failure.explained());
             }
-            return isRefused(failure, current)
+            return isRefused(failure, currentPod)
                     ? new Outcome.Blocked(
                             Gate.REFUSED_BY_API,
-                            "pod " + current.getMetadata().getName()
+                            "pod " + currentPod.getMetadata().getName()
                                     + " keeps running, because its next one would be rejected: " + failure.message())
                     : new Outcome.Applied();
         }
     }
 
     /**
-     * Whether the replacement pod would be rejected. The answer is unknown, and the restart proceeds, if the daemon
-     * lacks the permission (as with a Role from an earlier version) or a webhook does not support dry runs.
+     * Whether the replacement pod would be rejected. The result is inconclusive, and the restart proceeds, if the
+     * daemon lacks the permission (as with a Role from an earlier version) or a webhook does not support dry runs.
      */
-    static boolean isRefused(ApiFailure failure, Pod current) {
+    static boolean isRefused(ApiFailure failure, Pod currentPod) {
         String message = failure.message();
-        boolean unknown = message.contains(NO_PERMISSION) || message.contains(NO_DRY_RUN);
-        boolean hasRoom = QuotaRefusal.of(message)
-                .filter(refusal -> refusal.fitsWithout(current.getSpec()))
+        boolean isInconclusive = message.contains(NO_PERMISSION) || message.contains(NO_DRY_RUN);
+        boolean fitsQuota = QuotaRefusal.of(message)
+                .filter(refusal -> refusal.fitsWithout(currentPod.getSpec()))
                 .isPresent();
-        return (failure.refused() || failure.refusedByAdmission().isPresent()) && !unknown && !hasRoom;
+        return (failure.refused() || failure.refusedByAdmission().isPresent()) && !isInconclusive && !fitsQuota;
     }
 }

@@ -32,12 +32,12 @@ import java.util.stream.Collectors;
 
 /**
  * Makes objects match the manifests by server-side apply. Deletes only ConfigMaps that no pod or template needs, and a
- * NetworkPolicy that the spec does not ask for.
+ * NetworkPolicy that the spec no longer includes.
  */
 public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftConflict conflict) {
     private static final Outcome SUCCESS = new Outcome.Applied();
     /** The kinds of objects that may exist in addition to the manifests. */
-    private static final Set<String> KEPT = Set.of("PersistentVolumeClaim", "ConfigMap");
+    private static final Set<String> RETAINED_KINDS = Set.of("PersistentVolumeClaim", "ConfigMap");
 
     /**
      * Applies objects in manifest order, then deletes surplus objects. A rejected object blocks only the objects that
@@ -45,38 +45,39 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
      *
      * @return the first failure
      */
-    public Outcome apply(ObjectNames names, Manifests desired, List<ObjectState> objects) {
+    public Outcome apply(ObjectNames names, Manifests manifests, List<ObjectState> objects) {
         boolean isNew = objects.stream().anyMatch(object -> object.isWorkload() && object.state() == State.MISSING);
-        Map<String, Outcome> rejected = new LinkedHashMap<>();
-        for (HasMetadata wanted : desired.objects()) {
+        Map<String, Outcome> rejections = new LinkedHashMap<>();
+        for (HasMetadata manifest : manifests.objects()) {
             Optional<ObjectState> state = objects.stream()
-                    .filter(object -> object.kind().equals(wanted.getKind())
-                            && object.name().equals(wanted.getMetadata().getName()))
+                    .filter(object -> object.kind().equals(manifest.getKind())
+                            && object.name().equals(manifest.getMetadata().getName()))
                     .findFirst();
-            if (state.isEmpty() || mountsAny(wanted, rejected.keySet())) {
+            if (state.isEmpty() || mountsAny(manifest, rejections.keySet())) {
                 continue;
             }
             Outcome outcome =
-                    ApiFailure.expecting("apply " + state.get().label(), () -> apply(names, wanted, state.get()));
+                    ApiFailure.expecting("apply " + state.get().label(), () -> apply(names, manifest, state.get()));
             if (outcome.isStale() || (isNew && !outcome.isApplied())) {
                 return outcome;
             }
-            outcome.rejection().ifPresent(rejection -> rejected.put(state.get().label(), rejection));
+            outcome.rejection()
+                    .ifPresent(rejection -> rejections.put(state.get().label(), rejection));
         }
         for (ObjectState object : objects) {
             if (object.state() == State.SURPLUS) {
                 ApiFailure.expecting("delete " + object.label(), () -> deleteSurplus(names, object))
                         .rejection()
-                        .ifPresent(rejection -> rejected.put(object.label(), rejection));
+                        .ifPresent(rejection -> rejections.put(object.label(), rejection));
             }
         }
-        Outcome marked = markKept(names, desired, objects);
-        return rejected.values().stream().findFirst().orElse(marked);
+        Outcome markOutcome = markRetainedObjects(names, manifests, objects);
+        return rejections.values().stream().findFirst().orElse(markOutcome);
     }
 
     private static boolean mountsAny(HasMetadata object, Set<String> labels) {
-        return object instanceof StatefulSet set
-                && set.getSpec().getTemplate().getSpec().getVolumes().stream()
+        return object instanceof StatefulSet statefulSet
+                && statefulSet.getSpec().getTemplate().getSpec().getVolumes().stream()
                         .anyMatch(volume -> volume.getConfigMap() != null
                                 && labels.contains(
                                         "ConfigMap/" + volume.getConfigMap().getName()));
@@ -86,7 +87,7 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
      * Deletes the copy of the previous template after a release, so that a deleted StatefulSet is not recreated from
      * it. If the deletion fails, the copy is later removed as surplus.
      */
-    Outcome deleteCopyOfTemplate(ObjectNames names) {
+    Outcome deleteTemplateCopy(ObjectNames names) {
         ConfigMap copy = client.configMaps()
                 .inNamespace(names.id().namespace())
                 .withName(names.releasedTemplate())
@@ -101,19 +102,22 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
         return SUCCESS;
     }
 
-    /** Marks the objects that are kept without being applied, so that other tools do not prune them. */
-    private Outcome markKept(ObjectNames names, Manifests desired, List<ObjectState> objects) {
-        Set<String> applied = desired.objects().stream()
+    /**
+     * Adds opt-out annotations to the objects that are retained but not applied, so that other tools do not prune them.
+     */
+    private Outcome markRetainedObjects(ObjectNames names, Manifests manifests, List<ObjectState> objects) {
+        Set<String> manifestNames = manifests.objects().stream()
                 .map(object -> object.getMetadata().getName())
                 .collect(Collectors.toSet());
-        List<ObjectState> kept = objects.stream()
-                .filter(object -> object.state() == State.OUTDATED && KEPT.contains(object.kind()))
-                .filter(object -> !applied.contains(object.name()))
+        List<ObjectState> retainedObjects = objects.stream()
+                .filter(object -> object.state() == State.OUTDATED && RETAINED_KINDS.contains(object.kind()))
+                .filter(object -> !manifestNames.contains(object.name()))
                 .toList();
-        for (ObjectState object : kept) {
+        for (ObjectState object : retainedObjects) {
             Outcome outcome = ApiFailure.expecting(
                     "mark " + object.label(),
-                    () -> mark(names, existing(names, object), object.version().uid()));
+                    () -> mark(
+                            names, resourceFor(names, object), object.version().uid()));
             if (!outcome.isApplied()) {
                 return outcome;
             }
@@ -122,16 +126,16 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     }
 
     /**
-     * Marks one object and adds the resource's labels. The UID is the only precondition, because other changes, such as
-     * the binding of a PVC, do not affect the mark.
+     * Adds the opt-out annotations and the resource's labels to one object. The UID is the only precondition, because
+     * other changes, such as the binding of a PVC, do not affect this metadata.
      */
-    private Outcome mark(ObjectNames names, Resource<? extends HasMetadata> live, String uid) {
+    private Outcome mark(ObjectNames names, Resource<? extends HasMetadata> liveObject, String uid) {
         Map<String, Object> metadata =
                 Map.of("metadata", Map.of("uid", uid, "annotations", OptOut.OF_OBJECTS, "labels", names.inherited()));
-        HasMetadata marked = MergePatch.apply(client, live, metadata);
-        if (marked != null) {
-            writes.wrote(names, marked);
-            conflict.repaired(RecentWrites.key(names, marked));
+        HasMetadata patchedObject = MergePatch.apply(client, liveObject, metadata);
+        if (patchedObject != null) {
+            writes.wrote(names, patchedObject);
+            conflict.repaired(RecentWrites.key(names, patchedObject));
         }
         return SUCCESS;
     }
@@ -140,35 +144,37 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
      * Applies one object, after reading it again to check that it is unchanged since the observation. The version of
      * that read is the write's precondition, so no other write can come in between.
      */
-    private Outcome apply(ObjectNames names, HasMetadata wanted, ObjectState state) {
-        Optional<HasMetadata> live = Optional.ofNullable(client.resource(wanted).get());
-        if (live.filter(object -> !isOurs(names, object)).isPresent()) {
+    private Outcome apply(ObjectNames names, HasMetadata manifest, ObjectState state) {
+        Optional<HasMetadata> liveObject =
+                Optional.ofNullable(client.resource(manifest).get());
+        if (liveObject.filter(object -> !isOurs(names, object)).isPresent()) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
                     state.label()
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the object");
         }
-        Optional<Outcome> stale = new ObservedObject(names, state.label(), state.version()).staleness(live, writes);
-        if (stale.isPresent()) {
-            return stale.get();
+        Optional<Outcome> staleOutcome =
+                new ObservedObject(names, state.label(), state.version()).checkUnchanged(liveObject, writes);
+        if (staleOutcome.isPresent()) {
+            return staleOutcome.get();
         }
         try {
-            write(names, wanted, live);
+            write(names, manifest, liveObject);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            if (!failure.invalid() || failure.isConflict() || live.isEmpty()) {
+            if (!failure.invalid() || failure.isConflict() || liveObject.isEmpty()) {
                 throw e;
             }
-            if (wanted instanceof Service service) {
-                write(names, wanted, Optional.of(replacePorts(service, live.get())));
-            } else if (wanted instanceof PodDisruptionBudget budget) {
-                write(names, wanted, Optional.of(removeMinAvailable(budget, live.get())));
-            } else if (wanted instanceof ConfigMap) {
+            if (manifest instanceof Service service) {
+                write(names, manifest, Optional.of(replacePorts(service, liveObject.get())));
+            } else if (manifest instanceof PodDisruptionBudget budget) {
+                write(names, manifest, Optional.of(removeMinAvailable(budget, liveObject.get())));
+            } else if (manifest instanceof ConfigMap) {
                 // The name is derived from the content, so someone recreated this ConfigMap with different content.
-                client.resource(live.get()).lockResourceVersion().delete();
-                write(names, wanted, Optional.empty());
+                client.resource(liveObject.get()).lockResourceVersion().delete();
+                write(names, manifest, Optional.empty());
             } else {
-                return immutable(state, failure);
+                return describeInvalidUpdate(state, failure);
             }
         }
         if (state.state() == State.DRIFTED) {
@@ -181,34 +187,34 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
      * Replaces the whole list of ports with a merge patch. Server-side apply identifies ports by number. If a different
      * client changed the number, it would add our port beside the changed one and fail on the duplicate name.
      */
-    private HasMetadata replacePorts(Service wanted, HasMetadata live) {
+    private HasMetadata replacePorts(Service manifest, HasMetadata liveObject) {
         Service ports = Precondition.on(
-                Optional.of(live),
+                Optional.of(liveObject),
                 new ServiceBuilder()
                         .withNewMetadata()
                         .endMetadata()
                         .withNewSpec()
-                        .withPorts(wanted.getSpec().getPorts())
+                        .withPorts(manifest.getSpec().getPorts())
                         .endSpec()
                         .build());
-        return MergePatch.apply(client, client.resource(wanted), ports);
+        return MergePatch.apply(client, client.resource(manifest), ports);
     }
 
     /**
      * Sets our maxUnavailable and removes a previous owner's minAvailable, because a PDB can have only one of the two.
      */
-    private HasMetadata removeMinAvailable(PodDisruptionBudget wanted, HasMetadata live) {
+    private HasMetadata removeMinAvailable(PodDisruptionBudget manifest, HasMetadata liveObject) {
         Map<String, Object> spec = new HashMap<>();
         spec.put("minAvailable", null);
-        spec.put("maxUnavailable", wanted.getSpec().getMaxUnavailable());
+        spec.put("maxUnavailable", manifest.getSpec().getMaxUnavailable());
         return MergePatch.apply(
-                client, client.resource(wanted), Map.of("metadata", Precondition.metadata(live), "spec", spec));
+                client, client.resource(manifest), Map.of("metadata", Precondition.metadata(liveObject), "spec", spec));
     }
 
-    private void write(ObjectNames names, HasMetadata wanted, Optional<HasMetadata> live) {
+    private void write(ObjectNames names, HasMetadata manifest, Optional<HasMetadata> liveObject) {
         writes.wrote(
                 names,
-                client.resource(Precondition.on(live, wanted))
+                client.resource(Precondition.on(liveObject, manifest))
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply());
@@ -217,7 +223,7 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     /**
      * Reports an immutable field. Recreating the object would interrupt the ensemble, so that is the user's decision.
      */
-    private static Outcome immutable(ObjectState state, ApiFailure failure) {
+    private static Outcome describeInvalidUpdate(ObjectState state, ApiFailure failure) {
         boolean isImmutable =
                 failure.message().contains("orbidden") || failure.message().contains("immutable");
         String fields = state.fields().isEmpty() ? "" : " (differs in " + String.join(", ", state.fields()) + ")";
@@ -231,17 +237,19 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     }
 
     private Outcome deleteSurplus(ObjectNames names, ObjectState object) {
-        HasMetadata live = existing(names, object).get();
-        boolean asObserved = live != null && ObjectVersions.of(live).equals(object.version()) && isOurs(names, live);
-        if (asObserved && (object.name().startsWith(names.configMapPrefix()) || names.isNamed(live))) {
-            client.resource(live).lockResourceVersion().delete();
+        HasMetadata liveObject = resourceFor(names, object).get();
+        boolean isUnchanged = liveObject != null
+                && ObjectVersions.of(liveObject).equals(object.version())
+                && isOurs(names, liveObject);
+        if (isUnchanged && (object.name().startsWith(names.configMapPrefix()) || names.isNamed(liveObject))) {
+            client.resource(liveObject).lockResourceVersion().delete();
             writes.removed(names, object.kind(), object.name());
         }
         return SUCCESS;
     }
 
     /** Returns a handle for an object that may exist in addition to the manifests. */
-    private Resource<? extends HasMetadata> existing(ObjectNames names, ObjectState object) {
+    private Resource<? extends HasMetadata> resourceFor(ObjectNames names, ObjectState object) {
         String namespace = names.id().namespace();
         return switch (object.kind()) {
             case "ConfigMap" -> client.configMaps().inNamespace(namespace).withName(object.name());

@@ -19,28 +19,28 @@ record ObservedObject(ObjectNames names, String label, ObjectVersion observed) {
      * Returns how the object differs from the observation; empty if it is unchanged. A changed object is recorded, so
      * that the next decision is not based on an older view.
      *
-     * @param live the object in its current state
+     * @param liveObject the object in its current state
      */
-    Optional<Outcome> staleness(Optional<? extends HasMetadata> live, RecentWrites writes) {
-        Optional<String> difference = live.isPresent()
-                ? difference(live.get())
-                : Optional.of("was deleted").filter(gone -> observed.exists());
+    Optional<Outcome> checkUnchanged(Optional<? extends HasMetadata> liveObject, RecentWrites writes) {
+        Optional<String> difference = liveObject.isPresent()
+                ? describeChange(liveObject.get())
+                : Optional.of("was deleted").filter(text -> observed.exists());
         if (difference.isPresent()) {
-            live.ifPresent(object -> writes.found(names, object));
+            liveObject.ifPresent(object -> writes.found(names, object));
         }
-        return difference.map(what -> new Outcome.Stale(label + " " + what + " since it was observed; expected "
+        return difference.map(change -> new Outcome.Stale(label + " " + change + " since it was observed; expected "
                 + (observed.exists() ? "the object with UID " + observed.uid() + " unchanged" : "no object")));
     }
 
-    private Optional<String> difference(HasMetadata live) {
-        ObjectVersion now = ObjectVersions.of(live);
+    private Optional<String> describeChange(HasMetadata liveObject) {
+        ObjectVersion currentVersion = ObjectVersions.of(liveObject);
         if (!observed.exists()) {
             // The watches miss an object that lost our labels, so it can exist without having been observed.
-            return Optional.of("was created").filter(created -> names.isOurs(live));
+            return Optional.of("was created").filter(text -> names.isOurs(liveObject));
         }
-        if (!now.uid().equals(observed.uid())) {
+        if (!currentVersion.uid().equals(observed.uid())) {
             return Optional.of("was replaced");
         }
-        return Optional.of("was changed").filter(changed -> !now.equals(observed));
+        return Optional.of("was changed").filter(text -> !currentVersion.equals(observed));
     }
 }

@@ -17,21 +17,21 @@ public record PlainClients(Administration administration) {
     private static final int MAX_LISTED = 5;
 
     /** Checks that no client has a session on any server's plaintext port. */
-    public Outcome checkDisconnected(ObjectNames names, EnsembleObjects live) {
-        Map<String, Long> sessions = ClientPorts.of(names, live, Optional::empty).plain().values().stream()
+    public Outcome checkDisconnected(ObjectNames names, EnsembleObjects liveObjects) {
+        Map<String, Long> sessions = ClientPorts.of(names, liveObjects, Optional::empty).plain().values().stream()
                 .flatMap(port -> administration.clients(port).stream())
                 .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
         return sessions.isEmpty() ? new Outcome.Applied() : new Outcome.Blocked(Gate.PLAIN_CLIENTS, describe(sessions));
     }
 
     private static String describe(Map<String, Long> sessions) {
-        String first = sessions.entrySet().stream()
+        String listedClients = sessions.entrySet().stream()
                 .limit(MAX_LISTED)
                 .map(client -> client.getKey() + " (sessions: " + client.getValue() + ")")
                 .collect(Collectors.joining(", "));
-        int others = sessions.size() - MAX_LISTED;
-        return "clients are connected to port 2181, without TLS: " + first
-                + (others > 0 ? " and " + others + " more" : "")
+        int omittedCount = sessions.size() - MAX_LISTED;
+        return "clients are connected to port 2181, without TLS: " + listedClients
+                + (omittedCount > 0 ? " and " + omittedCount + " more" : "")
                 + ". Move them to the port with TLS, or set spec.tls.client.required to false";
     }
 }

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Creates pods and PVCs in place of the StatefulSet controller, for the ordinals that it does not reach. */
+/**
+ * Creates pods and PVCs on behalf of the StatefulSet controller, for the ordinals that the controller does not reach.
+ */
 record PodCreation(KubernetesClient client, RecentWrites writes) {
 
     /**
@@ -32,28 +34,31 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
         ObjectNames names = ObjectNames.of(desired);
         String name = names.pod(step.member());
         return ApiFailure.expecting("create pod " + name, () -> {
-            Optional<StatefulSet> set = new FreshObjects(client).statefulSet(names);
-            set.ifPresent(found -> writes.found(names, found));
-            if (set.filter(found -> IncompletePods.createsPods(names, found))
-                    .filter(found -> desired.replicasUpTo(step.member()) <= ObjectShapes.replicas(found))
+            Optional<StatefulSet> statefulSet = new FreshObjects(client).statefulSet(names);
+            statefulSet.ifPresent(liveSet -> writes.found(names, liveSet));
+            if (statefulSet
+                    .filter(liveSet -> IncompletePods.createsPods(names, liveSet))
+                    .filter(liveSet -> desired.replicasUpTo(step.member()) <= ObjectShapes.replicas(liveSet))
                     .isEmpty()) {
                 return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
             }
-            StatefulSetPods pods = new StatefulSetPods(set.get());
-            Pod existing = client.pods()
+            StatefulSetPods pods = new StatefulSetPods(statefulSet.get());
+            Pod existingPod = client.pods()
                     .inNamespace(names.id().namespace())
                     .withName(name)
                     .get();
-            return existing == null ? create(names, pods, name) : complete(names, pods, existing, step.instance());
+            return existingPod == null
+                    ? create(names, pods, name)
+                    : repairPod(names, pods, existingPod, step.instance());
         });
     }
 
     private Outcome create(ObjectNames names, StatefulSetPods pods, String name) {
         for (PersistentVolumeClaim claim : pods.claims(name)) {
-            PersistentVolumeClaim existing = client.resource(claim).get();
-            if (existing == null) {
+            PersistentVolumeClaim existingClaim = client.resource(claim).get();
+            if (existingClaim == null) {
                 create(names, claim);
-            } else if (existing.isMarkedForDeletion()) {
+            } else if (existingClaim.isMarkedForDeletion()) {
                 return blocked(
                         "create pod " + name + ": PVC " + claim.getMetadata().getName() + " is being deleted");
             }
@@ -62,20 +67,22 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
         return new Outcome.Applied();
     }
 
-    private Outcome complete(ObjectNames names, StatefulSetPods pods, Pod existing, Optional<Instance> observed) {
-        String name = existing.getMetadata().getName();
-        if (!names.isOurs(existing)) {
+    private Outcome repairPod(
+            ObjectNames names, StatefulSetPods pods, Pod existingPod, Optional<Instance> observedInstance) {
+        String name = existingPod.getMetadata().getName();
+        if (!names.isOurs(existingPod)) {
             return blocked("create pod " + name + ": another pod has that name");
         }
-        if (!observed.map(Instance::uid)
-                .equals(Optional.of(existing.getMetadata().getUid()))) {
-            writes.found(names, existing);
+        if (!observedInstance
+                .map(Instance::uid)
+                .equals(Optional.of(existingPod.getMetadata().getUid()))) {
+            writes.found(names, existingPod);
             return new Outcome.Stale("pod " + name + " was created since it was observed");
         }
-        if (IncompletePods.hasEnded(existing)) {
-            return new Disruptions(client, writes).delete(names, observed.orElseThrow());
+        if (IncompletePods.hasEnded(existingPod)) {
+            return new Disruptions(client, writes).delete(names, observedInstance.orElseThrow());
         }
-        return createMissing(names, pods.claims(name))
+        return createMissingClaims(names, pods.claims(name))
                 ? new Outcome.Applied()
                 : blocked("create the PVCs of pod " + name + ": they exist without the labels of the ensemble");
     }
@@ -83,43 +90,46 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
     /**
      * Prepares for a StatefulSet with an additional claim template. Until the last old pod has been restarted, the
      * controller fails on that pod, and the daemon has to create the other pods. This method checks in advance that the
-     * daemon may do so. It also creates the new PVCs now, while a rejection by a quota does not cost a server.
+     * daemon is permitted to do so. It also creates the new PVCs now, while a quota rejection cannot take a server
+     * down.
      */
-    Outcome prepareForNewClaims(Desired desired, StatefulSet existing, StatefulSet next) {
+    Outcome prepareForNewClaims(Desired desired, StatefulSet currentSet, StatefulSet newSet) {
         ObjectNames names = ObjectNames.of(desired);
-        int replicas = ObjectShapes.replicas(existing);
-        StatefulSetPods before = new StatefulSetPods(existing);
-        StatefulSetPods after = new StatefulSetPods(next);
-        List<PersistentVolumeClaim> added = IntStream.range(0, replicas)
+        int replicas = ObjectShapes.replicas(currentSet);
+        StatefulSetPods currentPods = new StatefulSetPods(currentSet);
+        StatefulSetPods newPods = new StatefulSetPods(newSet);
+        List<PersistentVolumeClaim> newClaims = IntStream.range(0, replicas)
                 .mapToObj(ordinal -> names.pod(desired.firstId() + ordinal))
-                .flatMap(pod -> after.claims(pod).stream().filter(claim -> !before.claimNames(pod)
+                .flatMap(pod -> newPods.claims(pod).stream().filter(claim -> !currentPods
+                        .claimNames(pod)
                         .contains(claim.getMetadata().getName())))
                 .toList();
-        if (added.isEmpty() || replicas == 1) {
+        if (newClaims.isEmpty() || replicas == 1) {
             return new Outcome.Applied();
         }
-        Outcome admitted = new NextPod(client).tryOwnCreation(names, next);
-        if (!admitted.isApplied()) {
-            return admitted;
+        Outcome admission = new NextPod(client).tryCreationByDaemon(names, newSet);
+        if (!admission.isApplied()) {
+            return admission;
         }
-        Outcome created = ApiFailure.expecting("create the PVCs for the transaction log", () -> {
-            createMissing(names, added);
+        Outcome creationOutcome = ApiFailure.expecting("create the PVCs for the transaction log", () -> {
+            createMissingClaims(names, newClaims);
             return new Outcome.Applied();
         });
-        return created.rejection()
-                .map(rejected -> blocked(rejected.reason()
+        return creationOutcome
+                .rejection()
+                .map(rejection -> blocked(rejection.reason()
                         + ". If you revert or change spec.storage.log, then delete the PVCs " + names.logClaim() + "-"
                         + names.statefulSet() + "-N that were created: no server uses them"))
-                .orElse(created);
+                .orElse(creationOutcome);
     }
 
     /** Creates the PVCs that are missing, and returns whether there were any. */
-    private boolean createMissing(ObjectNames names, List<PersistentVolumeClaim> claims) {
-        List<PersistentVolumeClaim> missing = claims.stream()
+    private boolean createMissingClaims(ObjectNames names, List<PersistentVolumeClaim> claims) {
+        List<PersistentVolumeClaim> missingClaims = claims.stream()
                 .filter(claim -> client.resource(claim).get() == null)
                 .toList();
-        missing.forEach(claim -> create(names, claim));
-        return !missing.isEmpty();
+        missingClaims.forEach(claim -> create(names, claim));
+        return !missingClaims.isEmpty();
     }
 
     private void create(ObjectNames names, HasMetadata object) {

@@ -23,33 +23,33 @@ record QuotaRefusal(Map<String, BigDecimal> requested, Map<String, BigDecimal> u
             Pattern.compile("exceeded quota: .*?, requested: (\\S*), used: (\\S*), limited: (\\S*)");
 
     static Optional<QuotaRefusal> of(String message) {
-        Matcher exceeded = MESSAGE.matcher(message);
-        return exceeded.find()
+        Matcher matcher = MESSAGE.matcher(message);
+        return matcher.find()
                 ? Optional.of(new QuotaRefusal(
-                        amounts(exceeded.group(1)), amounts(exceeded.group(2)), amounts(exceeded.group(3))))
+                        parseAmounts(matcher.group(1)), parseAmounts(matcher.group(2)), parseAmounts(matcher.group(3))))
                 : Optional.empty();
     }
 
-    private static Map<String, BigDecimal> amounts(String list) {
+    private static Map<String, BigDecimal> parseAmounts(String list) {
         Map<String, BigDecimal> amounts = new TreeMap<>();
         for (String entry : list.split(",", -1)) {
             int separator = entry.indexOf('=');
             if (separator > 0) {
-                amounts.put(entry.substring(0, separator), amount(Quantity.parse(entry.substring(separator + 1))));
+                amounts.put(entry.substring(0, separator), toDecimal(Quantity.parse(entry.substring(separator + 1))));
             }
         }
         return amounts;
     }
 
-    private static BigDecimal amount(Quantity quantity) {
+    private static BigDecimal toDecimal(Quantity quantity) {
         return quantity == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(quantity);
     }
 
-    /** Whether the new pod fits once the current pod, which also counts against the quota, is gone. */
-    boolean fitsWithout(PodSpec current) {
+    /** Whether the new pod fits the quota once the current pod, which also counts against it, is deleted. */
+    boolean fitsWithout(PodSpec currentPod) {
         return requested.entrySet().stream()
                 .allMatch(entry -> used.getOrDefault(entry.getKey(), BigDecimal.ZERO)
-                                .subtract(usedBy(current, entry.getKey()))
+                                .subtract(podUsage(currentPod, entry.getKey()))
                                 .add(entry.getValue())
                                 .compareTo(limited.getOrDefault(entry.getKey(), BigDecimal.ZERO))
                         <= 0);
@@ -59,32 +59,32 @@ record QuotaRefusal(Map<String, BigDecimal> requested, Map<String, BigDecimal> u
      * Returns a pod's usage as a quota counts it: the sum of the containers or the largest init container, whichever is
      * greater.
      */
-    private static BigDecimal usedBy(PodSpec pod, String resource) {
+    private static BigDecimal podUsage(PodSpec pod, String resource) {
         if (resource.equals("pods") || resource.equals("count/pods")) {
             return BigDecimal.ONE;
         }
-        boolean limit = resource.startsWith("limits.");
+        boolean isLimit = resource.startsWith("limits.");
         String name = resource.replaceFirst("^(limits|requests)\\.", "");
         BigDecimal sum = BigDecimal.ZERO;
         for (Container container : pod.getContainers()) {
-            sum = sum.add(of(container, limit, name));
+            sum = sum.add(containerUsage(container, isLimit, name));
         }
-        BigDecimal largest = BigDecimal.ZERO;
-        for (Container init : Objects.requireNonNullElse(pod.getInitContainers(), List.<Container>of())) {
+        BigDecimal largestInitUsage = BigDecimal.ZERO;
+        for (Container initContainer : Objects.requireNonNullElse(pod.getInitContainers(), List.<Container>of())) {
             // A sidecar runs alongside the containers.
-            if ("Always".equals(init.getRestartPolicy())) {
-                sum = sum.add(of(init, limit, name));
+            if ("Always".equals(initContainer.getRestartPolicy())) {
+                sum = sum.add(containerUsage(initContainer, isLimit, name));
             }
-            largest = largest.max(of(init, limit, name));
+            largestInitUsage = largestInitUsage.max(containerUsage(initContainer, isLimit, name));
         }
         Map<String, Quantity> overhead = Objects.requireNonNullElse(pod.getOverhead(), Map.of());
-        return sum.max(largest).add(amount(overhead.get(name)));
+        return sum.max(largestInitUsage).add(toDecimal(overhead.get(name)));
     }
 
-    private static BigDecimal of(Container container, boolean limit, String name) {
+    private static BigDecimal containerUsage(Container container, boolean isLimit, String name) {
         ResourceRequirements resources =
                 Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
-        Map<String, Quantity> amounts = limit ? resources.getLimits() : resources.getRequests();
-        return amount(amounts == null ? null : amounts.get(name));
+        Map<String, Quantity> amounts = isLimit ? resources.getLimits() : resources.getRequests();
+        return toDecimal(amounts == null ? null : amounts.get(name));
     }
 }

@@ -31,47 +31,51 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
                 new UserSecrets(secrets));
     }
 
-    /** Returns the states of the Secrets that ensembled writes, compared with what the spec asks for. */
-    public List<ObjectState> states(Desired desired, Workload servers, boolean formed) {
-        List<ObjectState> states = new ArrayList<>(List.of(superUser.state(desired, formed)));
-        states.addAll(certificates.states(desired, servers.certificates(), servers::aspects));
+    /** Returns the states of the Secrets that ensembled writes, compared with the spec. */
+    public List<ObjectState> states(Desired desired, Workload workload, boolean bootstrapped) {
+        List<ObjectState> states = new ArrayList<>(List.of(superUser.state(desired, bootstrapped)));
+        states.addAll(certificates.states(desired, workload.certificates(), workload::aspects));
         return states;
     }
 
-    /** Returns why the desired users are unusable, if the servers already run with users; otherwise an empty string. */
-    public String problemOfUsers(Desired desired, Workload servers) {
-        return servers.users().flatMap(inUse -> users.problem(desired)).orElse("");
+    /**
+     * Returns why the desired users are invalid, if the servers are already running with users; otherwise an empty
+     * string.
+     */
+    public String problemOfUsers(Desired desired, Workload workload) {
+        return workload.users().flatMap(currentUsers -> users.problem(desired)).orElse("");
     }
 
     /**
      * Creates or repairs the Secrets, and returns the first failure. A failure of one Secret never blocks certificate
      * renewal.
      */
-    Outcome ensure(Desired desired, Workload servers) {
+    Outcome ensure(Desired desired, Workload workload) {
         return superUser
                 .ensure(desired)
-                .and(checkUsers(desired, servers))
-                .and(certificates.ensure(desired, servers.certificates(), servers::aspects));
+                .and(checkUsers(desired, workload))
+                .and(certificates.ensure(desired, workload.certificates(), workload::aspects));
     }
 
     /**
-     * Servers that already have users keep them while the new ones are unusable, which must not block the other
-     * objects.
+     * Checks the desired users. Servers that already have users keep them while the new ones are invalid, so in that
+     * case a failure does not block the other objects.
      */
-    private Outcome checkUsers(Desired desired, Workload servers) {
-        Outcome checked = users.check(desired);
-        return checked.isApplied() || servers.users().isPresent() ? new Outcome.Applied() : checked;
+    private Outcome checkUsers(Desired desired, Workload workload) {
+        Outcome outcome = users.check(desired);
+        return outcome.isApplied() || workload.users().isPresent() ? new Outcome.Applied() : outcome;
     }
 
-    /** Returns this shape with the fingerprints of the certificates and the users. */
-    Shape fingerprinted(Shape shape, Desired desired, Workload servers) {
+    /** Returns the given shape with the fingerprints of the certificates and the users added. */
+    Shape withFingerprints(Shape shape, Desired desired, Workload workload) {
         ObjectNames names = ObjectNames.of(desired);
         ServerTls desiredTls = ServerTls.of(desired);
-        boolean quorumTls =
-                desiredTls.uses(CertificateUse.QUORUM) || servers.certificates().contains(CertificateUse.QUORUM);
-        ServerTls currentTls = quorumTls ? desiredTls.withQuorum(ObjectShapes.quorumTls(desired, servers)) : desiredTls;
+        boolean quorumTls = desiredTls.uses(CertificateUse.QUORUM)
+                || workload.certificates().contains(CertificateUse.QUORUM);
+        ServerTls currentTls =
+                quorumTls ? desiredTls.withQuorum(ObjectShapes.quorumTls(desired, workload)) : desiredTls;
         String salt = superUser.passwords(names).stream().findFirst().orElse("");
         return shape.with(certificates.withCertificates(desired, currentTls))
-                .with(users.of(desired, salt, servers.users()));
+                .with(users.of(desired, salt, workload.users()));
     }
 }

@@ -37,26 +37,26 @@ public final class SpentPermits {
         this.attempts = new ThrottledLookup<>(clock);
     }
 
-    /** Removes a pod's permit, unless the pod has changed, because it may have received a new permit since. */
+    /** Removes a pod's permit. A pod that has changed is skipped, because it may have received a new permit. */
     public void remove(ObjectNames names, Instance instance) {
         attempts.ask(instance.uid() + "/" + instance.version(), () -> {
-            attempt(names, instance);
+            tryRemove(names, instance);
             return Optional.empty();
         });
     }
 
-    private void attempt(ObjectNames names, Instance instance) {
+    private void tryRemove(ObjectNames names, Instance instance) {
         Map<String, Object> metadata = Map.of(
                 "uid", instance.uid(),
                 "resourceVersion", instance.version(),
                 "annotations", Collections.singletonMap(StartPermitText.KEY, null));
         try {
-            Pod patched = MergePatch.apply(
+            Pod patchedPod = MergePatch.apply(
                     client,
                     client.pods().inNamespace(names.id().namespace()).withName(instance.name()),
                     Map.of("metadata", metadata));
-            if (patched != null) {
-                writes.wrote(names, patched);
+            if (patchedPod != null) {
+                writes.wrote(names, patchedPod);
             }
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);

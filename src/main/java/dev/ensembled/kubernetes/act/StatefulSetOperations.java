@@ -40,7 +40,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The steps that change where members run and what they start with: start permits, scale-down, volume expansion, and
- * recreating the StatefulSet around its pods.
+ * recreating the StatefulSet without deleting its pods.
  */
 public record StatefulSetOperations(KubernetesClient client, RecentWrites writes) {
     private static final Outcome SUCCESS = new Outcome.Applied();
@@ -63,43 +63,45 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 "annotations", Map.of(StartPermitText.KEY, text)));
         return ApiFailure.expecting(step.describe(), () -> {
             if (step.permit() == StartPermit.RESTORE) {
-                new Claims(client).label(names, step.member());
+                new Claims(client).addLabels(names, step.member());
             }
-            Pod patched = MergePatch.apply(
+            Pod patchedPod = MergePatch.apply(
                     client,
                     client.pods()
                             .inNamespace(names.id().namespace())
                             .withName(step.instance().name()),
                     Map.of("metadata", metadata));
-            if (patched == null) {
+            if (patchedPod == null) {
                 return new Outcome.Stale("pod " + step.instance().name() + " no longer exists");
             }
-            writes.wrote(names, patched);
+            writes.wrote(names, patchedPod);
             return SUCCESS;
         });
     }
 
     /**
      * Removes the replicas with the highest ordinals, if the StatefulSet is unchanged since the observation. Their PVCs
-     * stay.
+     * are retained.
      */
-    public Outcome scaleDown(ObjectNames names, Manifests fewer, EnsembleStep.ScaleDown scaleDown) {
-        Optional<StatefulSet> live = set(names);
-        String observedVersion = scaleDown.observed().version();
-        if (live.filter(set -> version(set).equals(observedVersion)).isEmpty()) {
+    public Outcome scaleDown(ObjectNames names, Manifests manifests, EnsembleStep.ScaleDown step) {
+        Optional<StatefulSet> liveSet = readStatefulSet(names);
+        String observedVersion = step.observed().version();
+        if (liveSet.filter(statefulSet -> version(statefulSet).equals(observedVersion))
+                .isEmpty()) {
             return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
         }
-        return ApiFailure.expecting(scaleDown.describe(), () -> apply(names, live, fewer.statefulSet()));
+        return ApiFailure.expecting(step.describe(), () -> apply(names, liveSet, manifests.statefulSet()));
     }
 
     /** Writes the pod template of a previous revision, which Kubernetes keeps in a ControllerRevision. */
-    public Outcome withdraw(ObjectNames names, Manifests wanted, EnsembleStep.Withdraw step) {
+    public Outcome withdraw(ObjectNames names, Manifests manifests, EnsembleStep.Withdraw step) {
         return ApiFailure.expecting(step.describe(), () -> {
-            Optional<StatefulSet> live = set(names);
-            Optional<Outcome> stale = new ObservedObject(names, "StatefulSet/" + names.statefulSet(), step.observed())
-                    .staleness(live, writes);
-            if (stale.isPresent()) {
-                return stale.get();
+            Optional<StatefulSet> liveSet = readStatefulSet(names);
+            Optional<Outcome> staleOutcome = new ObservedObject(
+                            names, "StatefulSet/" + names.statefulSet(), step.observed())
+                    .checkUnchanged(liveSet, writes);
+            if (staleOutcome.isPresent()) {
+                return staleOutcome.get();
             }
             ControllerRevision revision = client.apps()
                     .controllerRevisions()
@@ -114,42 +116,43 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
             ObjectNode template =
                     (ObjectNode) CanonicalJson.tree(revision.getData()).at("/spec/template");
             template.remove("$patch");
-            ReleasedTemplate tested = ReleasedTemplate.of(template, live.orElseThrow(), List.of());
+            ReleasedTemplate testedTemplate = ReleasedTemplate.of(template, liveSet.orElseThrow(), List.of());
             return apply(
-                    names, live, wanted.holding(names, tested, Optional.empty()).statefulSet());
+                    names,
+                    liveSet,
+                    manifests.holding(names, testedTemplate, Optional.empty()).statefulSet());
         });
     }
 
     /** Whether the StatefulSet is unchanged since the scale-down was decided. */
-    public boolean isAsObserved(ObjectNames names, EnsembleStep.ScaleDown scaleDown) {
-        return set(names)
+    public boolean isAsObserved(ObjectNames names, EnsembleStep.ScaleDown step) {
+        return readStatefulSet(names)
                 .map(StatefulSetOperations::version)
-                .filter(scaleDown.observed().version()::equals)
+                .filter(step.observed().version()::equals)
                 .isPresent();
     }
 
     /**
      * Raises a PVC's requested size, but only if it still requests the observed size, because a volume cannot shrink.
      */
-    public Outcome expand(ObjectNames names, EnsembleStep.Expand expand) {
-        return ApiFailure.expecting(expand.describe(), () -> {
+    public Outcome expand(ObjectNames names, EnsembleStep.Expand step) {
+        return ApiFailure.expecting(step.describe(), () -> {
             Resource<PersistentVolumeClaim> claim = client.persistentVolumeClaims()
                     .inNamespace(names.id().namespace())
-                    .withName(expand.volume().claim());
-            PersistentVolumeClaim read = claim.get();
-            if (read == null || Volumes.requestedBytes(read) != expand.volume().requestedBytes()) {
-                return new Outcome.Stale(
-                        "claim " + expand.volume().claim() + " changed since it was observed; expected "
-                                + "a request of " + expand.volume().requestedBytes() + " bytes");
+                    .withName(step.volume().claim());
+            PersistentVolumeClaim liveClaim = claim.get();
+            if (liveClaim == null
+                    || Volumes.requestedBytes(liveClaim) != step.volume().requestedBytes()) {
+                return new Outcome.Stale("claim " + step.volume().claim() + " changed since it was observed; expected "
+                        + "a request of " + step.volume().requestedBytes() + " bytes");
             }
-            Map<String, Object> request =
-                    Map.of("resources", Map.of("requests", Map.of("storage", "" + expand.bytes())));
-            PersistentVolumeClaim patched =
-                    MergePatch.apply(client, claim, Map.of("metadata", Precondition.metadata(read), "spec", request));
-            if (patched == null) {
-                return new Outcome.Stale("claim " + expand.volume().claim() + " no longer exists");
+            Map<String, Object> request = Map.of("resources", Map.of("requests", Map.of("storage", "" + step.bytes())));
+            PersistentVolumeClaim patchedClaim = MergePatch.apply(
+                    client, claim, Map.of("metadata", Precondition.metadata(liveClaim), "spec", request));
+            if (patchedClaim == null) {
+                return new Outcome.Stale("claim " + step.volume().claim() + " no longer exists");
             }
-            writes.wrote(names, patched);
+            writes.wrote(names, patchedClaim);
             return SUCCESS;
         });
     }
@@ -159,43 +162,43 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      * Unbound PVCs are deleted too, so that they are recreated from the new templates. If the daemon is killed in
      * between, the next cycle finds the StatefulSet missing and applies it.
      */
-    public Outcome rebuild(Desired desired, Shape shape, EnsembleStep.RecreateStatefulSet rebuild) {
+    public Outcome rebuild(Desired desired, Shape shape, EnsembleStep.RecreateStatefulSet step) {
         ObjectNames names = ObjectNames.of(desired);
         StatefulSet replacement =
                 Manifests.of(desired, shape.withWantedVolumes(desired)).statefulSet();
-        return ApiFailure.expecting(rebuild.describe(), () -> {
-            Optional<StatefulSet> live = set(names);
+        return ApiFailure.expecting(step.describe(), () -> {
+            Optional<StatefulSet> liveSet = readStatefulSet(names);
             // The StatefulSet is absent if a daemon was killed after deleting it.
-            Optional<Outcome> stale = live.flatMap(
-                    set -> new ObservedObject(names, "StatefulSet/" + names.statefulSet(), rebuild.observed())
-                            .staleness(live, writes));
-            if (stale.isPresent()) {
-                return stale.get();
+            Optional<Outcome> staleOutcome = liveSet.flatMap(
+                    statefulSet -> new ObservedObject(names, "StatefulSet/" + names.statefulSet(), step.observed())
+                            .checkUnchanged(liveSet, writes));
+            if (staleOutcome.isPresent()) {
+                return staleOutcome.get();
             }
-            if (live.isPresent()) {
-                EmptyClaims empty = EmptyClaims.of(client, names, live.get());
-                if (wouldStrandLog(desired, live.get(), replacement)) {
+            if (liveSet.isPresent()) {
+                EmptyClaims emptyClaims = EmptyClaims.of(client, names, liveSet.get());
+                if (wouldStrandLog(desired, liveSet.get(), replacement)) {
                     return new Outcome.Stale("a server has received its log volume since it was observed");
                 }
-                empty.tryRelease();
-                Outcome prepared =
-                        new PodCreation(client, writes).prepareForNewClaims(desired, live.get(), replacement);
-                if (!prepared.isApplied()) {
-                    return prepared;
+                emptyClaims.tryRelease();
+                Outcome preparation =
+                        new PodCreation(client, writes).prepareForNewClaims(desired, liveSet.get(), replacement);
+                if (!preparation.isApplied()) {
+                    return preparation;
                 }
-                orphan(names, live.get());
-                if (!awaitDeletion(() -> !exists(names, live.get()))) {
+                deleteWithoutPods(names, liveSet.get());
+                if (!awaitDeletion(() -> !exists(names, liveSet.get()))) {
                     return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " is not deleted yet");
                 }
-                empty.release();
-                if (!awaitDeletion(empty::areGone)) {
+                emptyClaims.release();
+                if (!awaitDeletion(emptyClaims::areDeleted)) {
                     return new Outcome.Stale("PVCs without a volume are not deleted yet");
                 }
             }
             writes.removed(names, "StatefulSet", names.statefulSet());
-            Outcome created = apply(names, Optional.empty(), replacement);
-            live.filter(names::isOurs).ifPresent(previous -> restoreForeignFields(names, previous));
-            return created;
+            Outcome outcome = apply(names, Optional.empty(), replacement);
+            liveSet.filter(names::isOurs).ifPresent(previousSet -> restoreForeignFields(names, previousSet));
+            return outcome;
         });
     }
 
@@ -204,8 +207,8 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      * {@code kubectl rollout restart}. Without these fields, the template would be a new revision, and every server
      * would be restarted.
      */
-    private void restoreForeignFields(ObjectNames names, StatefulSet previous) {
-        FieldOwner.fieldsByManager(CanonicalJson.tree(previous)).forEach((manager, fields) -> {
+    private void restoreForeignFields(ObjectNames names, StatefulSet previousSet) {
+        FieldOwner.fieldsByManager(CanonicalJson.tree(previousSet)).forEach((manager, fields) -> {
             if (manager.equals(RecentWrites.FIELD_MANAGER)
                     || fields.at("/spec/template").isEmpty()) {
                 return;
@@ -232,17 +235,17 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
 
     /**
      * Whether a claim template would be dropped although a server may have moved its log to such a volume. Call this
-     * after reading the unbound PVCs: a PVC that is bound later then fails the precondition of its release.
+     * after reading the unbound PVCs, so that releasing a PVC that is bound later fails its precondition.
      */
-    private boolean wouldStrandLog(Desired desired, StatefulSet current, StatefulSet next) {
+    private boolean wouldStrandLog(Desired desired, StatefulSet currentSet, StatefulSet newSet) {
         ObjectNames names = ObjectNames.of(desired);
-        return names.isOurs(current)
-                && ObjectShapes.hasLogTemplate(names, current)
-                && !ObjectShapes.hasLogTemplate(names, next)
-                && !ObjectShapes.lags(desired, current, new FreshObjects(client).read(names));
+        return names.isOurs(currentSet)
+                && ObjectShapes.hasLogTemplate(names, currentSet)
+                && !ObjectShapes.hasLogTemplate(names, newSet)
+                && !ObjectShapes.lags(desired, currentSet, new FreshObjects(client).read(names));
     }
 
-    private void orphan(ObjectNames names, StatefulSet live) {
+    private void deleteWithoutPods(ObjectNames names, StatefulSet liveSet) {
         client.raw(
                 "/apis/apps/v1/namespaces/" + names.id().namespace() + "/statefulsets/" + names.statefulSet(),
                 "DELETE",
@@ -251,20 +254,22 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                         .withKind("DeleteOptions")
                         .withPropagationPolicy("Orphan")
                         .withNewPreconditions()
-                        .withUid(live.getMetadata().getUid())
-                        .withResourceVersion(version(live))
+                        .withUid(liveSet.getMetadata().getUid())
+                        .withResourceVersion(version(liveSet))
                         .endPreconditions()
                         .build());
     }
 
-    private boolean exists(ObjectNames names, StatefulSet deleted) {
-        String uid = deleted.getMetadata().getUid();
-        return set(names).filter(set -> set.getMetadata().getUid().equals(uid)).isPresent();
+    private boolean exists(ObjectNames names, StatefulSet deletedSet) {
+        String uid = deletedSet.getMetadata().getUid();
+        return readStatefulSet(names)
+                .filter(statefulSet -> statefulSet.getMetadata().getUid().equals(uid))
+                .isPresent();
     }
 
-    private static boolean awaitDeletion(BooleanSupplier gone) {
+    private static boolean awaitDeletion(BooleanSupplier isDeleted) {
         long deadline = System.nanoTime() + DELETION_TIMEOUT.toNanos();
-        while (!gone.getAsBoolean()) {
+        while (!isDeleted.getAsBoolean()) {
             if (System.nanoTime() > deadline || !pause()) {
                 return false;
             }
@@ -282,21 +287,21 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
         }
     }
 
-    private Outcome apply(ObjectNames names, Optional<StatefulSet> read, HasMetadata wanted) {
+    private Outcome apply(ObjectNames names, Optional<StatefulSet> liveSet, HasMetadata manifest) {
         writes.wrote(
                 names,
-                client.resource(Precondition.on(read, wanted))
+                client.resource(Precondition.on(liveSet, manifest))
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply());
         return SUCCESS;
     }
 
-    private Optional<StatefulSet> set(ObjectNames names) {
+    private Optional<StatefulSet> readStatefulSet(ObjectNames names) {
         return new FreshObjects(client).statefulSet(names);
     }
 
-    public static String version(StatefulSet set) {
-        return set.getMetadata().getResourceVersion();
+    public static String version(StatefulSet statefulSet) {
+        return statefulSet.getMetadata().getResourceVersion();
     }
 }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The super user's Secret: the password, the values that servers get in its place, and the previous password after a
- * rotation. Its content is never disclosed.
+ * The super user's Secret. It contains the password, the derived values that the servers receive, and the previous
+ * password after a rotation. Its content is never disclosed.
  */
 record SuperSecret(Secret secret) {
     private static final String PASSWORD = "password";
@@ -26,7 +26,7 @@ record SuperSecret(Secret secret) {
     private static final String ROTATION = "ensembled.dev/rotation";
 
     static Secret create(ObjectNames names, int rotation) {
-        Secret empty = new SecretBuilder()
+        Secret baseSecret = new SecretBuilder()
                 .withNewMetadata()
                 .withNamespace(names.id().namespace())
                 .withName(names.superSecret())
@@ -34,7 +34,7 @@ record SuperSecret(Secret secret) {
                 .endMetadata()
                 .withType("Opaque")
                 .build();
-        return with(empty, SuperCredentials.create(rotation));
+        return withCredentials(baseSecret, SuperCredentials.create(rotation));
     }
 
     /**
@@ -42,23 +42,23 @@ record SuperSecret(Secret secret) {
      * missing, and the digest is always recomputed. The update applies only if the Secret has not changed since it was
      * read.
      */
-    Secret renewed(int requestedRotation) {
-        Secret renewed = new SecretBuilder(secret)
+    Secret renew(int requestedRotation) {
+        Secret copy = new SecretBuilder(secret)
                 .withStringData(null)
                 .editMetadata()
                 .withManagedFields(List.of())
                 .endMetadata()
                 .build();
-        return with(
-                renewed,
+        return withCredentials(
+                copy,
                 credentials()
-                        .map(found -> found.rotatedTo(requestedRotation))
+                        .map(storedCredentials -> storedCredentials.rotatedTo(requestedRotation))
                         .orElseGet(() -> SuperCredentials.create(Math.max(rotation(), requestedRotation))));
     }
 
     /** Whether the digest matches the password. */
     boolean isConsistent() {
-        return value(PASSWORD)
+        return decodeValue(PASSWORD)
                 .map(SuperPassword::new)
                 .map(SuperPassword::digest)
                 .equals(digest());
@@ -66,7 +66,10 @@ record SuperSecret(Secret secret) {
 
     /** Whether the Secret has the SASL login that servers need to authenticate ensembled. */
     boolean hasLogin() {
-        return value(PASSWORD).map(SuperPassword::new).map(SuperPassword::login).equals(value(SaslUsers.LOGIN));
+        return decodeValue(PASSWORD)
+                .map(SuperPassword::new)
+                .map(SuperPassword::login)
+                .equals(decodeValue(SaslUsers.LOGIN));
     }
 
     /** Whether the Secret has the annotations that keep other tools from managing it. */
@@ -81,7 +84,7 @@ record SuperSecret(Secret secret) {
     }
 
     Optional<String> digest() {
-        return value(DIGEST);
+        return decodeValue(DIGEST);
     }
 
     /** Returns the passwords, the newest first. */
@@ -91,25 +94,25 @@ record SuperSecret(Secret secret) {
 
     /** Returns the credentials in this Secret; empty if it has no password. */
     private Optional<SuperCredentials> credentials() {
-        return value(PASSWORD)
+        return decodeValue(PASSWORD)
                 .map(password -> new SuperCredentials(
-                        new SuperPassword(password), value(PREVIOUS).map(SuperPassword::new), rotation()));
+                        new SuperPassword(password), decodeValue(PREVIOUS).map(SuperPassword::new), rotation()));
     }
 
-    private Optional<String> value(String key) {
+    private Optional<String> decodeValue(String key) {
         return Optional.ofNullable(secret.getData())
                 .map(data -> data.get(key))
                 .map(encoded -> new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8))
                 .filter(text -> !text.isBlank());
     }
 
-    private static Secret with(Secret empty, SuperCredentials credentials) {
+    private static Secret withCredentials(Secret baseSecret, SuperCredentials credentials) {
         Map<String, String> data = new TreeMap<>();
-        data.put(PASSWORD, encoded(credentials.password().text()));
-        data.put(DIGEST, encoded(credentials.password().digest()));
-        data.put(SaslUsers.LOGIN, encoded(credentials.password().login()));
-        credentials.previous().ifPresent(previous -> data.put(PREVIOUS, encoded(previous.text())));
-        return new SecretBuilder(empty)
+        data.put(PASSWORD, encode(credentials.password().text()));
+        data.put(DIGEST, encode(credentials.password().digest()));
+        data.put(SaslUsers.LOGIN, encode(credentials.password().login()));
+        credentials.previous().ifPresent(previous -> data.put(PREVIOUS, encode(previous.text())));
+        return new SecretBuilder(baseSecret)
                 .editMetadata()
                 .addToAnnotations(OptOut.OF_OBJECTS)
                 .addToAnnotations(ROTATION, String.valueOf(credentials.rotation()))
@@ -118,7 +121,7 @@ record SuperSecret(Secret secret) {
                 .build();
     }
 
-    private static String encoded(String text) {
+    private static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 

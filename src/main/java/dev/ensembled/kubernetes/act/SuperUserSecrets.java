@@ -37,46 +37,49 @@ public final class SuperUserSecrets {
         this.secrets = secrets;
     }
 
-    /** Returns the state of the Secret compared with what the spec asks for. */
-    public ObjectState state(Desired desired, boolean formed) {
+    /** Returns the state of the Secret compared with the spec. */
+    public ObjectState state(Desired desired, boolean bootstrapped) {
         ObjectNames names = new ObjectNames(desired.id());
-        State state =
-                cached(names).map(secret -> state(secret, desired)).orElse(formed ? State.DRIFTED : State.MISSING);
+        State state = getCachedSecret(names)
+                .map(secret -> state(secret, desired))
+                .orElse(bootstrapped ? State.DRIFTED : State.MISSING);
         return new ObjectState("Secret", names.superSecret(), state, List.of(), "");
     }
 
     /** Returns a fingerprint that distinguishes digests without disclosing them; empty if there is no digest. */
     public String fingerprint(ObjectNames names) {
-        return cached(names)
+        return getCachedSecret(names)
                 .map(SuperSecret::new)
                 .flatMap(SuperSecret::digest)
                 .map(digest -> Digest.of(digest))
                 .orElse("");
     }
 
-    /** Returns all passwords that a server may know, the newest first. */
+    /** Returns all passwords that a server may accept, newest first. */
     public List<String> passwords(ObjectNames names) {
-        return cached(names).map(secret -> new SuperSecret(secret).passwords()).orElse(List.of());
+        return getCachedSecret(names)
+                .map(secret -> new SuperSecret(secret).passwords())
+                .orElse(List.of());
     }
 
     /** Creates or repairs the Secret. */
     public Outcome ensure(Desired desired) {
         ObjectNames names = new ObjectNames(desired.id());
-        forget(names);
-        Optional<Secret> existing = cached(names);
-        if (existing.isPresent() && !names.isOurs(existing.get())) {
+        invalidateCache(names);
+        Optional<Secret> existingSecret = getCachedSecret(names);
+        if (existingSecret.isPresent() && !names.isOurs(existingSecret.get())) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
                     "Secret/" + names.superSecret()
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the Secret");
         }
-        if (existing.isPresent() && state(existing.get(), desired) == State.CURRENT) {
+        if (existingSecret.isPresent() && state(existingSecret.get(), desired) == State.CURRENT) {
             return new Outcome.Applied();
         }
         int rotation = desired.spec().credentials().rotation();
         return ApiFailure.expecting("write Secret/" + names.superSecret(), () -> {
-            write(names, existing, rotation);
-            forget(names);
+            write(names, existingSecret, rotation);
+            invalidateCache(names);
             LogEntry.of("super user credentials written")
                     .with(LogKey.ENSEMBLE, names.id())
                     .with(LogKey.ROTATION, rotation)
@@ -85,11 +88,11 @@ public final class SuperUserSecrets {
         });
     }
 
-    private void write(ObjectNames names, Optional<Secret> existing, int rotation) {
-        if (existing.isEmpty()) {
+    private void write(ObjectNames names, Optional<Secret> existingSecret, int rotation) {
+        if (existingSecret.isEmpty()) {
             client.resource(SuperSecret.create(names, rotation)).create();
         } else {
-            client.resource(new SuperSecret(existing.get()).renewed(rotation))
+            client.resource(new SuperSecret(existingSecret.get()).renew(rotation))
                     .fieldManager(RecentWrites.FIELD_MANAGER)
                     .forceConflicts()
                     .serverSideApply();
@@ -97,21 +100,24 @@ public final class SuperUserSecrets {
     }
 
     private static State state(Secret secret, Desired desired) {
-        SuperSecret found = new SuperSecret(secret);
-        if (!found.isConsistent()) {
+        SuperSecret superSecret = new SuperSecret(secret);
+        if (!superSecret.isConsistent()) {
             return State.DRIFTED;
         }
-        boolean complete = found.hasLogin() || !desired.spec().credentials().users();
-        return found.rotation() < desired.spec().credentials().rotation() || !found.hasOptOut() || !complete
+        boolean isComplete =
+                superSecret.hasLogin() || !desired.spec().credentials().users();
+        return superSecret.rotation() < desired.spec().credentials().rotation()
+                        || !superSecret.hasOptOut()
+                        || !isComplete
                 ? State.OUTDATED
                 : State.CURRENT;
     }
 
-    private Optional<Secret> cached(ObjectNames names) {
+    private Optional<Secret> getCachedSecret(ObjectNames names) {
         return secrets.getOrFail(names.id().namespace(), names.superSecret());
     }
 
-    private void forget(ObjectNames names) {
+    private void invalidateCache(ObjectNames names) {
         secrets.forget(names.id().namespace(), names.superSecret());
     }
 }

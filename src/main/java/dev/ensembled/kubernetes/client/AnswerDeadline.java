@@ -37,11 +37,11 @@ record AnswerDeadline(Duration limit) implements Interceptor {
 
     @Override
     public void after(HttpRequest request, HttpResponse<?> response, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
-        if (consumer instanceof Timed timed && response.body() instanceof AsyncBody body) {
-            long remaining = limit.toNanos() - (System.nanoTime() - timed.startNanos());
+        if (consumer instanceof Timed timedConsumer && response.body() instanceof AsyncBody body) {
+            long remainingNanos = limit.toNanos() - (System.nanoTime() - timedConsumer.startNanos());
             var unused = body.done()
-                    .orTimeout(Math.max(0, remaining), TimeUnit.NANOSECONDS)
-                    .whenComplete((done, failure) -> {
+                    .orTimeout(Math.max(0, remainingNanos), TimeUnit.NANOSECONDS)
+                    .whenComplete((result, failure) -> {
                         if (failure != null) {
                             body.cancel();
                         }

@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 public record ApiFailure(KubernetesClientException cause) {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNPROCESSABLE = 422;
-    private static final Pattern AUTHORIZER = Pattern.compile("User \"[^\"]*\" cannot ");
+    private static final Pattern RBAC_DENIAL = Pattern.compile("User \"[^\"]*\" cannot ");
     private static final String PERMISSION_ADVICE =
             ". Add this permission to the daemon's Role in that namespace (docs/kubernetes.md, Rights)";
-    private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
+    private static final String MULTIPLE_PDBS = "more than one PodDisruptionBudget";
 
     /**
-     * Makes a call for which every failure is to be retried.
+     * Runs a call, and converts every failure to a {@link RetryLaterException}.
      *
      * @param action a description of the call, for the error message
      */
@@ -93,25 +93,25 @@ public record ApiFailure(KubernetesClientException cause) {
     public Optional<Outcome> blockedByBudget() {
         String causes = status().flatMap(status -> Optional.ofNullable(status.getDetails()))
                 .map(details -> details.getCauses().stream()
-                        .filter(found -> "DisruptionBudget".equals(found.getReason()))
+                        .filter(statusCause -> "DisruptionBudget".equals(statusCause.getReason()))
                         .map(StatusCause::getMessage)
                         .collect(Collectors.joining("; ")))
                 .orElse("");
-        boolean refused = cause.getCode() == TOO_MANY_REQUESTS && !causes.isEmpty();
-        boolean several = cause.getCode() == HttpURLConnection.HTTP_INTERNAL_ERROR
-                && message().contains(SEVERAL_BUDGETS);
-        return refused || several
-                ? Optional.of(new Outcome.Blocked(Gate.BUDGET, several ? message() : message() + " " + causes))
+        boolean isBlockedByPdb = cause.getCode() == TOO_MANY_REQUESTS && !causes.isEmpty();
+        boolean hasMultiplePdbs = cause.getCode() == HttpURLConnection.HTTP_INTERNAL_ERROR
+                && message().contains(MULTIPLE_PDBS);
+        return isBlockedByPdb || hasMultiplePdbs
+                ? Optional.of(new Outcome.Blocked(Gate.BUDGET, hasMultiplePdbs ? message() : message() + " " + causes))
                 : Optional.empty();
     }
 
     /** Returns the message of the admission controller that rejected the request, if any. */
     public Optional<String> refusedByAdmission() {
         String message = message();
-        boolean refused = message.contains("admission webhook") && message.contains("denied the request");
-        boolean failed = message.contains("failed calling webhook");
-        boolean policy = message.contains("ValidatingAdmissionPolicy") && message.contains("denied request");
-        return refused || failed || policy ? Optional.of(message) : Optional.empty();
+        boolean isWebhookDenial = message.contains("admission webhook") && message.contains("denied the request");
+        boolean isWebhookFailure = message.contains("failed calling webhook");
+        boolean isPolicyDenial = message.contains("ValidatingAdmissionPolicy") && message.contains("denied request");
+        return isWebhookDenial || isWebhookFailure || isPolicyDenial ? Optional.of(message) : Optional.empty();
     }
 
     public RetryLaterException retryLater(String action) {
@@ -127,10 +127,13 @@ public record ApiFailure(KubernetesClientException cause) {
         return message() + (lacksPermission() ? PERMISSION_ADVICE : "");
     }
 
-    /** Quotas, policies and webhooks also respond with 403, but without the authorizer's phrase. */
+    /**
+     * Whether RBAC denied the request. Quotas, policies and webhooks also respond with 403, but with a different
+     * message.
+     */
     private boolean lacksPermission() {
         return cause.getCode() == HttpURLConnection.HTTP_FORBIDDEN
-                && AUTHORIZER.matcher(message()).find();
+                && RBAC_DENIAL.matcher(message()).find();
     }
 
     public String message() {

@@ -51,16 +51,16 @@ public final class CachingSecretStore implements SecretStore {
      * @throws KubernetesClientException if the daemon may not read the Secret
      */
     public Optional<Secret> getOrFail(String namespace, String name) {
-        CacheEntry read = lookUp(namespace, name);
-        if (read.denial().isPresent()) {
+        CacheEntry entry = lookUp(namespace, name);
+        if (entry.denial().isPresent()) {
             // Do not cache the denial, so that a newly granted permission takes effect immediately.
             forget(namespace, name);
-            throw read.denial().get();
+            throw entry.denial().get();
         }
-        return read.secret();
+        return entry.secret();
     }
 
-    private CacheEntry read(String namespace, String name, Instant now) {
+    private CacheEntry fetch(String namespace, String name, Instant now) {
         try {
             Secret secret =
                     client.secrets().inNamespace(namespace).withName(name).get();
@@ -76,15 +76,15 @@ public final class CachingSecretStore implements SecretStore {
     private CacheEntry lookUp(String namespace, String name) {
         Instant now = clock.instant();
         String key = key(namespace, name);
-        CacheEntry read = cache.get(key);
-        if (read == null || now.isAfter(read.at().plus(ttl()))) {
-            read = read(namespace, name, now);
-            cache.put(key, read);
+        CacheEntry entry = cache.get(key);
+        if (entry == null || now.isAfter(entry.at().plus(ttl()))) {
+            entry = fetch(namespace, name, now);
+            cache.put(key, entry);
             // Evict entries that are no longer read, such as those of deleted ensembles.
             Instant cutoff = now.minus(ttl().multipliedBy(2));
-            cache.values().removeIf(other -> other.at().isBefore(cutoff));
+            cache.values().removeIf(cachedEntry -> cachedEntry.at().isBefore(cutoff));
         }
-        return read;
+        return entry;
     }
 
     @Override
@@ -93,13 +93,13 @@ public final class CachingSecretStore implements SecretStore {
     }
 
     @Override
-    public Outcome write(Secret desired, Optional<Secret> before) {
+    public Outcome write(Secret desired, Optional<Secret> storedSecret) {
         String name = desired.getMetadata().getName();
         return ApiFailure.expecting("write Secret/" + name, () -> {
-            if (before.isEmpty()) {
+            if (storedSecret.isEmpty()) {
                 client.resource(desired).create();
             } else {
-                client.resource(Precondition.on(before, desired))
+                client.resource(Precondition.on(storedSecret, desired))
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply();
@@ -124,7 +124,7 @@ public final class CachingSecretStore implements SecretStore {
     }
 
     private Duration ttl() {
-        Duration scaled = TTL_PER_SECRET.multipliedBy(cache.size());
-        return scaled.compareTo(MIN_TTL) < 0 ? MIN_TTL : scaled;
+        Duration scaledTtl = TTL_PER_SECRET.multipliedBy(cache.size());
+        return scaledTtl.compareTo(MIN_TTL) < 0 ? MIN_TTL : scaledTtl;
     }
 }

@@ -64,7 +64,10 @@ public final class ClusterCache implements AutoCloseable {
 
     private final InMemoryState inMemory = new InMemoryState();
 
-    /** Never shut down, because a watch that is being closed may still store an object. The thread exits when idle. */
+    /**
+     * Compresses cached objects. It is never shut down, because a watch that is being closed may still store an object.
+     * Its thread exits when idle.
+     */
     private final Executor packer =
             new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "cache-packer");
@@ -79,7 +82,7 @@ public final class ClusterCache implements AutoCloseable {
     });
 
     /** The namespaces that were listed once but are now forbidden, with the API server's message. */
-    private final Map<String, String> revoked = new ConcurrentHashMap<>();
+    private final Map<String, String> revokedNamespaces = new ConcurrentHashMap<>();
 
     private final KubernetesClient client;
     private final Set<String> namespaces;
@@ -124,14 +127,14 @@ public final class ClusterCache implements AutoCloseable {
                 ? client.persistentVolumeClaims().inAnyNamespace()
                 : client.persistentVolumeClaims().inNamespace(namespace));
         // Watch all PDBs, whoever owns them, because any of them may cover our pods.
-        budgets = watched(
+        budgets = watch(
                 namespace -> namespace == null
                         ? client.policy().v1().podDisruptionBudget().inAnyNamespace()
                         : client.policy().v1().podDisruptionBudget().inNamespace(namespace),
                 ClusterCache::coveredEnsemble,
                 budget -> {},
-                this::budgetChanged);
-        resources = watched(
+                this::onBudgetChanged);
+        resources = watch(
                 namespace -> namespace == null
                         ? client.genericKubernetesResources(RESOURCE).inAnyNamespace()
                         : client.genericKubernetesResources(RESOURCE).inNamespace(namespace),
@@ -152,7 +155,7 @@ public final class ClusterCache implements AutoCloseable {
 
     /** Starts to list and watch, in the background. */
     public void start() {
-        all().forEach(ResourceInformers::start);
+        allInformers().forEach(ResourceInformers::start);
         var unused = accessChecks.scheduleWithFixedDelay(
                 () -> namespaces.forEach(this::checkAccess), 0, ACCESS_CHECK_SECONDS, TimeUnit.SECONDS);
     }
@@ -164,7 +167,7 @@ public final class ClusterCache implements AutoCloseable {
      */
     private void checkAccess(String namespace) {
         try {
-            if (synced(namespace) && !services.watching(namespace)) {
+            if (synced(namespace) && !services.isWatching(namespace)) {
                 client.services()
                         .inNamespace(namespace)
                         .list(new ListOptionsBuilder().withLimit(1L).build());
@@ -172,7 +175,7 @@ public final class ClusterCache implements AutoCloseable {
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.refused()) {
-                if (revoked.put(namespace, failure.message()) == null) {
+                if (revokedNamespaces.put(namespace, failure.message()) == null) {
                     LogEntry.of("cannot list objects of the cluster, retrying")
                             .with(LogKey.REASON, failure.message())
                             .warn(LOG);
@@ -180,7 +183,7 @@ public final class ClusterCache implements AutoCloseable {
                 return;
             }
         }
-        revoked.remove(namespace);
+        revokedNamespaces.remove(namespace);
     }
 
     /** Returns the watched namespaces; empty if all are watched. */
@@ -192,12 +195,12 @@ public final class ClusterCache implements AutoCloseable {
      * Whether every permitted list has completed once. Until then, an object's absence from the cache means nothing.
      */
     public boolean synced() {
-        return all().stream().allMatch(ResourceInformers::synced);
+        return allInformers().stream().allMatch(ResourceInformers::synced);
     }
 
     /** Whether everything in a namespace has been listed once. */
     public boolean synced(String namespace) {
-        return all().stream().allMatch(watched -> watched.synced(namespace));
+        return allInformers().stream().allMatch(informers -> informers.synced(namespace));
     }
 
     /**
@@ -205,17 +208,19 @@ public final class ClusterCache implements AutoCloseable {
      * yet.
      */
     public Optional<String> problem() {
-        return all().stream().flatMap(watched -> watched.problem().stream()).findFirst();
+        return allInformers().stream()
+                .flatMap(informers -> informers.problem().stream())
+                .findFirst();
     }
 
     /** Returns the namespaces that the daemon may not read, with the API server's message. */
     public SortedMap<String, String> refused() {
-        SortedMap<String, String> refused = new TreeMap<>(revoked);
-        namespaces.forEach(namespace -> all().stream()
-                .flatMap(watched -> watched.refusal(namespace).stream())
+        SortedMap<String, String> reasons = new TreeMap<>(revokedNamespaces);
+        namespaces.forEach(namespace -> allInformers().stream()
+                .flatMap(informers -> informers.refusal(namespace).stream())
                 .findFirst()
-                .ifPresent(reason -> refused.put(namespace, reason)));
-        return refused;
+                .ifPresent(reason -> reasons.put(namespace, reason)));
+        return reasons;
     }
 
     /**
@@ -224,15 +229,15 @@ public final class ClusterCache implements AutoCloseable {
      */
     public boolean healthy() {
         if (namespaces.isEmpty()) {
-            return synced() && watching("");
+            return synced() && isWatching("");
         }
         return synced()
-                && (namespaces.stream().anyMatch(this::watching)
+                && (namespaces.stream().anyMatch(this::isWatching)
                         || refused().keySet().equals(namespaces));
     }
 
-    private boolean watching(String namespace) {
-        return all().stream().allMatch(watched -> watched.watching(namespace));
+    private boolean isWatching(String namespace) {
+        return allInformers().stream().allMatch(informers -> informers.isWatching(namespace));
     }
 
     /** Returns the objects of an ensemble, which may be older than our own last write. */
@@ -242,7 +247,7 @@ public final class ClusterCache implements AutoCloseable {
         return new EnsembleObjects(
                 configMaps.of(namespace, ensemble),
                 services.of(namespace, ensemble),
-                budgets(names),
+                findBudgets(names),
                 policies.of(namespace, ensemble),
                 statefulSets.get(namespace, names.statefulSet()),
                 pods.of(namespace, ensemble),
@@ -252,7 +257,7 @@ public final class ClusterCache implements AutoCloseable {
     /**
      * Returns the PDBs that may cover an ensemble's pods, plus the ensemble's own PDB, whatever its selector is now.
      */
-    private List<PodDisruptionBudget> budgets(ObjectNames names) {
+    private List<PodDisruptionBudget> findBudgets(ObjectNames names) {
         String namespace = names.id().namespace();
         return Stream.of(
                         budgets.of(namespace, Optional.of(names.id().name())),
@@ -271,42 +276,44 @@ public final class ClusterCache implements AutoCloseable {
     @Override
     public void close() {
         accessChecks.shutdownNow();
-        all().forEach(ResourceInformers::close);
+        allInformers().forEach(ResourceInformers::close);
     }
 
-    private List<ResourceInformers<?>> all() {
+    private List<ResourceInformers<?>> allInformers() {
         return List.of(configMaps, services, budgets, policies, statefulSets, pods, claims, resources);
     }
 
     private <T extends HasMetadata> ResourceInformers<T> watchManaged(
-            Function<String, FilterWatchListDeletable<T, ?, ?>> in) {
-        return watchManaged(in, object -> {});
+            Function<String, FilterWatchListDeletable<T, ?, ?>> resourcesByNamespace) {
+        return watchManaged(resourcesByNamespace, object -> {});
     }
 
     private <T extends HasMetadata> ResourceInformers<T> watchManaged(
-            Function<String, FilterWatchListDeletable<T, ?, ?>> in, Consumer<T> reduction) {
-        return watched(
-                namespace -> in.apply(namespace)
+            Function<String, FilterWatchListDeletable<T, ?, ?>> resourcesByNamespace, Consumer<T> reduction) {
+        return watch(
+                namespace -> resourcesByNamespace
+                        .apply(namespace)
                         .withLabelIn(
                                 ObjectNames.MANAGED_BY_LABEL, ObjectNames.MANAGED_BY, ObjectNames.MANAGED_BY_ADOPTION),
                 ClusterCache::ensembleName,
                 reduction,
-                this::objectChanged);
+                this::onObjectChanged);
     }
 
-    private <T extends HasMetadata> ResourceInformers<T> watched(
-            Function<String, FilterWatchListDeletable<T, ?, ?>> in,
-            Function<T, Optional<String>> ensemble,
+    private <T extends HasMetadata> ResourceInformers<T> watch(
+            Function<String, FilterWatchListDeletable<T, ?, ?>> resourcesByNamespace,
+            Function<T, Optional<String>> ensembleNameOf,
             Consumer<T> reduction,
-            Consumer<T> changed) {
+            Consumer<T> onChange) {
         return new ResourceInformers<>(
                 namespaces,
-                namespace -> in.apply(namespace)
+                namespace -> resourcesByNamespace
+                        .apply(namespace)
                         .withLimit(PAGE_SIZE)
                         .runnableInformer(0)
                         .itemStore(new ReducedStore<>(serialization, packer, reduction)),
-                ensemble,
-                changed);
+                ensembleNameOf,
+                onChange);
     }
 
     private static Optional<String> ensembleName(HasMetadata object) {
@@ -325,7 +332,7 @@ public final class ClusterCache implements AutoCloseable {
                 .map(labels -> labels.get(ObjectNames.INSTANCE_LABEL));
     }
 
-    private void objectChanged(HasMetadata object) {
+    private void onObjectChanged(HasMetadata object) {
         ensembleName(object)
                 .ifPresent(name ->
                         notifyListeners(new EnsembleId(object.getMetadata().getNamespace(), name)));
@@ -335,12 +342,12 @@ public final class ClusterCache implements AutoCloseable {
      * Notifies the ensembles whose pods the PDB may cover. If the PDB is ours, its ensemble is always notified, even if
      * someone changed the selector to cover other pods.
      */
-    private void budgetChanged(PodDisruptionBudget budget) {
+    private void onBudgetChanged(PodDisruptionBudget budget) {
         String namespace = budget.getMetadata().getNamespace();
-        objectChanged(budget);
+        onObjectChanged(budget);
         coveredEnsemble(budget)
                 .ifPresentOrElse(name -> notifyListeners(new EnsembleId(namespace, name)), () -> resources
-                        .in(namespace)
+                        .listInNamespace(namespace)
                         .forEach(resource -> notifyListeners(
                                 new EnsembleId(namespace, resource.getMetadata().getName()))));
     }

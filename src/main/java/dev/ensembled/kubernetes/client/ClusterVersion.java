@@ -13,7 +13,7 @@ public final class ClusterVersion {
     private static final Logger LOG = Logger.getLogger(ClusterVersion.class);
 
     /** The first version that reports a failed volume expansion and can recover from it. */
-    private static final int OLDEST_MINOR = 32;
+    private static final int MIN_MINOR_VERSION = 32;
 
     private ClusterVersion() {}
 
@@ -37,11 +37,12 @@ public final class ClusterVersion {
      */
     static Optional<String> problem(VersionInfo version) {
         String minor = String.valueOf(version.getMinor()).replaceAll("\\D.*", "");
-        boolean old = "1".equals(version.getMajor()) && !minor.isEmpty() && Integer.parseInt(minor) < OLDEST_MINOR;
-        return old
+        boolean isTooOld =
+                "1".equals(version.getMajor()) && !minor.isEmpty() && Integer.parseInt(minor) < MIN_MINOR_VERSION;
+        return isTooOld
                 ? Optional.of(
                         "Kubernetes 1." + minor + " does not report a volume that fails to grow, and cannot revert"
-                                + " that; upgrade to 1." + OLDEST_MINOR + " or later")
+                                + " that; upgrade to 1." + MIN_MINOR_VERSION + " or later")
                 : Optional.empty();
     }
 }

@@ -44,14 +44,14 @@ public record EnsembleObjects(
     }
 
     /**
-     * Returns the objects that are kept without being applied: the members' PVCs, and the configuration ConfigMaps,
-     * which a change never overwrites.
+     * Returns the objects that are retained but not applied: the members' PVCs, and the configuration ConfigMaps, which
+     * are never overwritten.
      */
     public Stream<HasMetadata> kept(ObjectNames names) {
         Stream<PersistentVolumeClaim> volumes = claims.stream()
                 .filter(claim -> names.claim(claim.getMetadata().getName()).isPresent());
-        Stream<ConfigMap> configurations =
-                configMaps.stream().filter(map -> map.getMetadata().getName().startsWith(names.configMapPrefix()));
+        Stream<ConfigMap> configurations = configMaps.stream()
+                .filter(configMap -> configMap.getMetadata().getName().startsWith(names.configMapPrefix()));
         return Stream.<HasMetadata>concat(volumes, configurations)
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null);
     }

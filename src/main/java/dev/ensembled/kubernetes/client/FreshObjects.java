@@ -29,7 +29,7 @@ public record FreshObjects(KubernetesClient client) {
                                 .get())
                         .filter(Objects::nonNull)
                         .toList(),
-                budgets(names),
+                listBudgets(names),
                 client.network()
                         .v1()
                         .networkPolicies()
@@ -46,7 +46,7 @@ public record FreshObjects(KubernetesClient client) {
      * Returns the ensemble's own PDB and the PDBs that ensembled does not manage. Other ensembles' PDBs are skipped:
      * they cover only their own pods, and a namespace may have a thousand of them.
      */
-    private List<PodDisruptionBudget> budgets(ObjectNames names) {
+    private List<PodDisruptionBudget> listBudgets(ObjectNames names) {
         var budgets = client.policy()
                 .v1()
                 .podDisruptionBudget()

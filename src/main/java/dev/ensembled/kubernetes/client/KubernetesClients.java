@@ -28,12 +28,12 @@ public final class KubernetesClients {
      * while the fence is closed.
      *
      * @param fence checked immediately before each write
-     * @param count counts the requests that are sent
+     * @param requestCount counts the requests that are sent
      */
-    public static KubernetesClient fenced(Fence fence, RequestCount count) {
-        return client(Config.autoConfigure(null), REQUEST_TIMEOUT, http -> http.addOrReplaceInterceptor(
-                        WriteFence.NAME, new WriteFence(fence))
-                .addOrReplaceInterceptor(RequestCount.NAME, count));
+    public static KubernetesClient fenced(Fence fence, RequestCount requestCount) {
+        return createClient(Config.autoConfigure(null), REQUEST_TIMEOUT, httpBuilder -> httpBuilder
+                .addOrReplaceInterceptor(WriteFence.NAME, new WriteFence(fence))
+                .addOrReplaceInterceptor(RequestCount.NAME, requestCount));
     }
 
     /** Creates an unfenced client for the environment's cluster. */
@@ -50,8 +50,8 @@ public final class KubernetesClients {
     }
 
     /** Creates a client with the given request timeout. */
-    static KubernetesClient of(Config config, Duration request) {
-        return client(config, request, http -> {});
+    static KubernetesClient of(Config config, Duration requestTimeout) {
+        return createClient(config, requestTimeout, httpBuilder -> {});
     }
 
     /**
@@ -78,9 +78,9 @@ public final class KubernetesClients {
                 .withConfig(userConfig)
                 // Each user gets a separate client, and this implementation uses the fewest threads.
                 .withHttpClientFactory(new JdkHttpClientFactory())
-                .withHttpClientBuilderConsumer(
-                        http -> http.addOrReplaceInterceptor(UserToken.NAME, new UserToken(token))
-                                .addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(REQUEST_TIMEOUT)))
+                .withHttpClientBuilderConsumer(httpBuilder -> httpBuilder
+                        .addOrReplaceInterceptor(UserToken.NAME, new UserToken(token))
+                        .addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(REQUEST_TIMEOUT)))
                 .build();
     }
 
@@ -102,26 +102,28 @@ public final class KubernetesClients {
         }
     }
 
-    private static KubernetesClient client(Config config, Duration request, Consumer<HttpClient.Builder> http) {
+    private static KubernetesClient createClient(
+            Config config, Duration requestTimeout, Consumer<HttpClient.Builder> customizer) {
         // The client's request timeout starts only once it is connected.
-        Duration connect = connectTimeout(request);
-        Config bounded = new ConfigBuilder(config)
-                .withRequestTimeout((int) request.minus(connect).toMillis())
-                .withConnectionTimeout((int) connect.toMillis())
+        Duration connectionTimeout = connectTimeout(requestTimeout);
+        Config configWithTimeouts = new ConfigBuilder(config)
+                .withRequestTimeout(
+                        (int) requestTimeout.minus(connectionTimeout).toMillis())
+                .withConnectionTimeout((int) connectionTimeout.toMillis())
                 .withRequestRetryBackoffLimit(0)
                 .withWatchReconnectLimit(-1)
                 .build();
         return new KubernetesClientBuilder()
-                .withConfig(bounded)
+                .withConfig(configWithTimeouts)
                 .withKubernetesSerialization(SharedStrings.serialization())
                 // By default the builder would pick the JDK's client, which is on the class path for the CLI.
                 .withHttpClientFactory(new VertxHttpClientFactory(WatchPings.VERTX))
-                .withHttpClientBuilderConsumer(http.andThen(
-                        builder -> builder.addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(request))))
+                .withHttpClientBuilderConsumer(customizer.andThen(builder ->
+                        builder.addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(requestTimeout))))
                 .build();
     }
 
-    private static Duration connectTimeout(Duration request) {
-        return request.dividedBy(4);
+    private static Duration connectTimeout(Duration requestTimeout) {
+        return requestTimeout.dividedBy(4);
     }
 }

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
 /** Sends a JSON merge patch (RFC 7396) with ensembled as the field manager. */
 public final class MergePatch {
-    private static final PatchContext AS_ENSEMBLED = new PatchContext.Builder()
+    private static final PatchContext PATCH_CONTEXT = new PatchContext.Builder()
             .withPatchType(PatchType.JSON_MERGE)
             .withFieldManager(RecentWrites.FIELD_MANAGER)
             .build();
@@ -21,6 +21,6 @@ public final class MergePatch {
      * @return the patched object; null if it does not exist
      */
     public static <T> T apply(KubernetesClient client, EditReplacePatchable<T> object, Object fields) {
-        return object.patch(AS_ENSEMBLED, client.getKubernetesSerialization().asJson(fields));
+        return object.patch(PATCH_CONTEXT, client.getKubernetesSerialization().asJson(fields));
     }
 }

@@ -19,26 +19,26 @@ import java.util.zip.InflaterInputStream;
 final class PackedObject<T> implements Supplier<T> {
     private final KubernetesSerialization serialization;
     private final Class<T> type;
-    private final byte[] packed;
-    private volatile WeakReference<T> unpacked = new WeakReference<>(null);
+    private final byte[] compressedJson;
+    private volatile WeakReference<T> cachedCopy = new WeakReference<>(null);
 
     @SuppressWarnings("unchecked") // An object is an instance of its own class
     private PackedObject(T object, KubernetesSerialization serialization) {
         this.serialization = serialization;
         this.type = (Class<T>) object.getClass();
         byte[] json = serialization.asJson(object).getBytes(StandardCharsets.UTF_8);
-        try (InputStream compressed = new DeflaterInputStream(new ByteArrayInputStream(json))) {
-            this.packed = compressed.readAllBytes();
+        try (InputStream deflater = new DeflaterInputStream(new ByteArrayInputStream(json))) {
+            this.compressedJson = deflater.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Returns a supplier of objects that are equal to this one; empty if packing would change the object in any way. */
+    /** Packs an object, and returns a supplier of equal copies; empty if packing would change the object in any way. */
     static <T> Optional<Supplier<T>> of(T object, KubernetesSerialization serialization) {
         try {
-            Supplier<T> packed = new PackedObject<>(object, serialization);
-            return object.equals(packed.get()) ? Optional.of(packed) : Optional.empty();
+            Supplier<T> packedObject = new PackedObject<>(object, serialization);
+            return object.equals(packedObject.get()) ? Optional.of(packedObject) : Optional.empty();
         } catch (RuntimeException e) {
             // The client parses quantities to compare them, and fails on a unit that it does not know.
             return Optional.empty();
@@ -47,16 +47,16 @@ final class PackedObject<T> implements Supplier<T> {
 
     @Override
     public T get() {
-        T object = unpacked.get();
+        T object = cachedCopy.get();
         if (object == null) {
             object = unpack();
-            unpacked = new WeakReference<>(object);
+            cachedCopy = new WeakReference<>(object);
         }
         return object;
     }
 
     private T unpack() {
-        try (InputStream json = new InflaterInputStream(new ByteArrayInputStream(packed))) {
+        try (InputStream json = new InflaterInputStream(new ByteArrayInputStream(compressedJson))) {
             return serialization.unmarshal(json, type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class Precondition {
     /**
      * A resource version that no object has, because etcd starts at a higher one. With this version, server-side apply
-     * creates a missing object and conflicts with an existing one.
+     * creates the object if it is missing, and fails with a conflict if it exists.
      */
     private static final String NOT_YET_CREATED = "1";
 
@@ -23,49 +23,51 @@ public final class Precondition {
      * Adds the precondition to an object that is about to be applied. The UID is needed too: with only a resource
      * version, server-side apply recreates an object that was deleted in the meantime.
      *
-     * @param read the object as it was read; empty if it did not exist
+     * @param liveObject the object as it was read; empty if it did not exist
      * @return the object to apply
      */
-    public static <T extends HasMetadata> T on(Optional<? extends HasMetadata> read, T desired) {
+    public static <T extends HasMetadata> T on(Optional<? extends HasMetadata> liveObject, T desired) {
         desired.getMetadata()
-                .setUid(read.map(object -> object.getMetadata().getUid()).orElse(null));
+                .setUid(liveObject.map(object -> object.getMetadata().getUid()).orElse(null));
         desired.getMetadata()
-                .setResourceVersion(read.map(object -> object.getMetadata().getResourceVersion())
+                .setResourceVersion(liveObject
+                        .map(object -> object.getMetadata().getResourceVersion())
                         .orElse(NOT_YET_CREATED));
         return desired;
     }
 
     /** Returns the precondition as metadata for a merge patch. */
-    public static Map<String, String> metadata(HasMetadata read) {
+    public static Map<String, String> metadata(HasMetadata liveObject) {
         return Map.of(
-                "uid", read.getMetadata().getUid(),
-                "resourceVersion", read.getMetadata().getResourceVersion());
+                "uid", liveObject.getMetadata().getUid(),
+                "resourceVersion", liveObject.getMetadata().getResourceVersion());
     }
 
     /**
-     * Deletes an object in any version, but not a different object with the same name. Does not wait for the deletion.
+     * Deletes an object regardless of its version, but not a different object with the same name. Does not wait for the
+     * deletion.
      */
-    public static void delete(KubernetesClient client, HasMetadata read) {
-        delete(client, read.getPlural(), read);
+    public static void delete(KubernetesClient client, HasMetadata liveObject) {
+        delete(client, liveObject.getPlural(), liveObject);
     }
 
     /**
      * Deletes a generic resource in the same way. The caller supplies the plural, which the generic class does not
      * know.
      */
-    public static void delete(KubernetesClient client, String plural, HasMetadata read) {
-        String group = read.getApiVersion().contains("/") ? "/apis/" : "/api/";
+    public static void delete(KubernetesClient client, String plural, HasMetadata liveObject) {
+        String pathPrefix = liveObject.getApiVersion().contains("/") ? "/apis/" : "/api/";
         client.raw(
-                group + read.getApiVersion() + "/namespaces/"
-                        + read.getMetadata().getNamespace() + "/" + plural + "/"
-                        + read.getMetadata().getName(),
+                pathPrefix + liveObject.getApiVersion() + "/namespaces/"
+                        + liveObject.getMetadata().getNamespace() + "/" + plural + "/"
+                        + liveObject.getMetadata().getName(),
                 "DELETE",
                 new DeleteOptionsBuilder()
                         .withApiVersion("v1")
                         .withKind("DeleteOptions")
                         .withPropagationPolicy("Background")
                         .withNewPreconditions()
-                        .withUid(read.getMetadata().getUid())
+                        .withUid(liveObject.getMetadata().getUid())
                         .endPreconditions()
                         .build());
     }

@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Remembers our latest writes, to detect when a cache is behind them: acting requires a view that includes our own last
- * write. Resource versions are compared as numbers, which Kubernetes allows for objects of the same kind. Thread-safe.
+ * Tracks our latest writes, to detect when a cache is behind them. The daemon acts only on a view that includes its own
+ * last write. Resource versions are compared as numbers, which Kubernetes allows for objects of the same kind.
+ * Thread-safe.
  */
 public final class RecentWrites {
     public static final String FIELD_MANAGER = "ensembled";
@@ -34,16 +35,21 @@ public final class RecentWrites {
                 + object.getMetadata().getUid();
     }
 
-    public void wrote(ObjectNames names, HasMetadata written) {
+    public void wrote(ObjectNames names, HasMetadata writtenObject) {
         writtenVersions(names)
-                .put(key(names, written.getKind(), written.getMetadata().getName()), version(written));
+                .put(
+                        key(
+                                names,
+                                writtenObject.getKind(),
+                                writtenObject.getMetadata().getName()),
+                        version(writtenObject));
     }
 
     /**
      * Records that an object was found in a newer version than the view had, so that the stale view is not used again.
      */
-    public void found(ObjectNames names, HasMetadata newer) {
-        wrote(names, newer);
+    public void found(ObjectNames names, HasMetadata newerObject) {
+        wrote(names, newerObject);
     }
 
     /**
@@ -59,33 +65,35 @@ public final class RecentWrites {
 
     /** Whether a view is missing any of our writes. */
     public boolean missingIn(EnsembleObjects view, ObjectNames names) {
-        Map<String, Long> written = writtenVersions(names);
-        Map<String, String> gone = deletedUids.getOrDefault(names.id(), Map.of());
-        boolean behind = Stream.concat(view.all(), view.claims().stream()).anyMatch(object -> {
+        Map<String, Long> expectedVersions = writtenVersions(names);
+        Map<String, String> deletedPods = deletedUids.getOrDefault(names.id(), Map.of());
+        boolean isBehind = Stream.concat(view.all(), view.claims().stream()).anyMatch(object -> {
             String key = key(names, object.getKind(), object.getMetadata().getName());
-            boolean stillThere = object.getMetadata().getUid().equals(gone.get(key))
+            boolean missesDeletion = object.getMetadata().getUid().equals(deletedPods.get(key))
                     && object.getMetadata().getDeletionTimestamp() == null;
-            return stillThere || version(object) < written.getOrDefault(key, 0L);
+            return missesDeletion || version(object) < expectedVersions.getOrDefault(key, 0L);
         });
-        return behind
-                || written.keySet().stream().filter(key -> belongs(key, names)).anyMatch(key -> !present(view, key));
+        return isBehind
+                || expectedVersions.keySet().stream()
+                        .filter(key -> belongsToEnsemble(key, names))
+                        .anyMatch(key -> !isPresentIn(view, key));
     }
 
     private Map<String, Long> writtenVersions(ObjectNames names) {
         return versions.computeIfAbsent(names.id(), id -> new ConcurrentHashMap<>());
     }
 
-    /** Forgets the writes to objects that a fresh view shows to be gone. */
-    public void settle(EnsembleObjects fresh, ObjectNames names) {
-        writtenVersions(names).keySet().removeIf(key -> belongs(key, names) && !present(fresh, key));
+    /** Forgets the writes to objects that no longer exist according to a fresh view. */
+    public void settle(EnsembleObjects freshView, ObjectNames names) {
+        writtenVersions(names).keySet().removeIf(key -> belongsToEnsemble(key, names) && !isPresentIn(freshView, key));
     }
 
-    private static boolean present(EnsembleObjects view, String key) {
+    private static boolean isPresentIn(EnsembleObjects view, String key) {
         String[] parts = key.split("/", 3);
         return view.find(parts[1], parts[2]).isPresent();
     }
 
-    private static boolean belongs(String key, ObjectNames names) {
+    private static boolean belongsToEnsemble(String key, ObjectNames names) {
         String[] parts = key.split("/", 3);
         String name = parts[2];
         return parts[0].equals(names.id().namespace())

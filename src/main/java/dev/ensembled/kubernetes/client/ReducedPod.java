@@ -21,15 +21,16 @@ final class ReducedPod {
         pod.setSpec(new PodSpecBuilder()
                 .withNodeName(spec.getNodeName())
                 .withReadinessGates(spec.getReadinessGates())
-                .withContainers(
-                        spec.getContainers().stream().map(ReducedPod::reduced).toList())
+                .withContainers(spec.getContainers().stream()
+                        .map(ReducedPod::reduceContainer)
+                        .toList())
                 .withVolumes(spec.getVolumes().stream()
                         .filter(volume -> volume.getConfigMap() != null || volume.getPersistentVolumeClaim() != null)
                         .toList())
                 .build());
     }
 
-    private static Container reduced(Container container) {
+    private static Container reduceContainer(Container container) {
         return new ContainerBuilder()
                 .withName(container.getName())
                 .withImage(container.getImage())

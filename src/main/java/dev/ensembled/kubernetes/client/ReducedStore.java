@@ -19,12 +19,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * An informer store that keeps only the observed parts of each object. Equal {@code metadata.managedFields}, which take
- * more memory than the rest of an object, are shared. To make them equal, the parts that differ between objects are
- * dropped: the status fields and the owner references. Most kinds are stored as a {@link PackedObject}. Thread-safe.
+ * An informer store that keeps only the observed parts of each object. The {@code metadata.managedFields} take more
+ * memory than the rest of an object, so equal values are shared. To make them equal, the parts that differ between
+ * objects are dropped: the status fields and the owner references. Most kinds are stored as a {@link PackedObject}.
+ * Thread-safe.
  */
 final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
-    private static final Map<FieldsV1, WeakReference<FieldsV1>> SHARED = new WeakHashMap<>();
+    private static final Map<FieldsV1, WeakReference<FieldsV1>> INTERNED_FIELDS = new WeakHashMap<>();
 
     private final Map<String, Supplier<T>> objects = new ConcurrentHashMap<>();
     private final KubernetesSerialization serialization;
@@ -46,20 +47,21 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
 
     @Override
     public T put(String key, T object) {
-        object.getMetadata().getManagedFields().forEach(ReducedStore::share);
+        object.getMetadata().getManagedFields().forEach(ReducedStore::internFields);
         reduction.accept(object);
-        Supplier<T> previous = objects.put(key, () -> object);
+        Supplier<T> previousEntry = objects.put(key, () -> object);
         if (isWorthPacking(object)) {
             packer.execute(() -> pack(key));
         }
-        return unwrap(previous);
+        return unwrap(previousEntry);
     }
 
     /** Packs a stored object, without overwriting a newer version or restoring an object that was removed meanwhile. */
     private void pack(String key) {
-        Supplier<T> stored = objects.get(key);
-        if (stored != null && !(stored instanceof PackedObject)) {
-            PackedObject.of(stored.get(), serialization).ifPresent(packed -> objects.replace(key, stored, packed));
+        Supplier<T> entry = objects.get(key);
+        if (entry != null && !(entry instanceof PackedObject)) {
+            PackedObject.of(entry.get(), serialization)
+                    .ifPresent(packedObject -> objects.replace(key, entry, packedObject));
         }
     }
 
@@ -83,8 +85,8 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
         return unwrap(objects.remove(key));
     }
 
-    private T unwrap(Supplier<T> stored) {
-        return stored == null ? null : stored.get();
+    private T unwrap(Supplier<T> entry) {
+        return entry == null ? null : entry.get();
     }
 
     @Override
@@ -107,7 +109,7 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
         return objects.size();
     }
 
-    private static void share(ManagedFieldsEntry entry) {
+    private static void internFields(ManagedFieldsEntry entry) {
         FieldsV1 fields = entry.getFieldsV1();
         if (fields == null || "status".equals(entry.getSubresource())) {
             entry.setFieldsV1(null);
@@ -116,18 +118,18 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
         if (fields.getAdditionalProperties().get("f:metadata") instanceof Map<?, ?> metadata) {
             metadata.remove("f:ownerReferences");
         }
-        entry.setFieldsV1(shared(fields));
+        entry.setFieldsV1(intern(fields));
     }
 
-    private static FieldsV1 shared(FieldsV1 fields) {
-        synchronized (SHARED) {
-            WeakReference<FieldsV1> known = SHARED.get(fields);
-            FieldsV1 same = known == null ? null : known.get();
-            if (same == null) {
-                SHARED.put(fields, new WeakReference<>(fields));
+    private static FieldsV1 intern(FieldsV1 fields) {
+        synchronized (INTERNED_FIELDS) {
+            WeakReference<FieldsV1> reference = INTERNED_FIELDS.get(fields);
+            FieldsV1 internedFields = reference == null ? null : reference.get();
+            if (internedFields == null) {
+                INTERNED_FIELDS.put(fields, new WeakReference<>(fields));
                 return fields;
             }
-            return same;
+            return internedFields;
         }
     }
 }

@@ -26,12 +26,12 @@ import org.jboss.logging.Logger;
  * <p>If a namespace or its Role was deleted, every list there is forbidden. That does not block the other namespaces.
  */
 public final class ResourceInformers<T extends HasMetadata> implements AutoCloseable {
-    private static final String ENSEMBLE = "ensemble";
+    private static final String ENSEMBLE_INDEX = "ensemble";
 
     private static final Logger LOG = Logger.getLogger(ResourceInformers.class);
 
     /** The key of the informer for all namespaces. */
-    private static final String ALL = "";
+    private static final String ALL_NAMESPACES = "";
 
     private final Map<String, SharedIndexInformer<T>> informers;
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
@@ -44,15 +44,15 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
      */
     private record Failure(String reason, boolean refused) {
         /** Extracts the API server's message from anywhere in the exception's cause chain. */
-        static Failure of(Throwable thrown) {
-            for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+        static Failure of(Throwable exception) {
+            for (Throwable cause = exception; cause != null; cause = cause.getCause()) {
                 if (cause instanceof KubernetesClientException clientException) {
                     return new Failure(
                             new ApiFailure(clientException).message(),
                             clientException.getCode() == HttpURLConnection.HTTP_FORBIDDEN);
                 }
             }
-            return new Failure(thrown.toString(), false);
+            return new Failure(exception.toString(), false);
         }
     }
 
@@ -61,26 +61,26 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
      *
      * @param namespaces the namespaces to watch; empty for all
      * @param informerFactory creates the informer for a namespace, or for all namespaces if given null
-     * @param ensemble returns the name of the only ensemble that an object concerns; empty if it may concern any
+     * @param ensembleNameOf returns the name of the only ensemble that an object concerns; empty if it may concern any
      *     ensemble in its namespace
      */
     ResourceInformers(
             Set<String> namespaces,
             Function<String, SharedIndexInformer<T>> informerFactory,
-            Function<T, Optional<String>> ensemble,
-            Consumer<T> changed) {
+            Function<T, Optional<String>> ensembleNameOf,
+            Consumer<T> onChange) {
         this.informers = namespaces.isEmpty()
-                ? Map.of(ALL, informerFactory.apply(null))
+                ? Map.of(ALL_NAMESPACES, informerFactory.apply(null))
                 : namespaces.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), informerFactory));
-        ResourceEventHandler<T> handler = new ChangeHandler<>(changed);
+        ResourceEventHandler<T> handler = new ChangeHandler<>(onChange);
         Function<T, List<String>> index =
-                object -> List.of(key(object.getMetadata().getNamespace(), ensemble.apply(object)));
+                object -> List.of(key(object.getMetadata().getNamespace(), ensembleNameOf.apply(object)));
         informers.forEach((namespace, informer) -> {
-            informer.addIndexers(Map.of(ENSEMBLE, index));
+            informer.addIndexers(Map.of(ENSEMBLE_INDEX, index));
             // Retry without limit, both before and after the first list, because the API server will come back.
             informer.exceptionHandler((started, cause) -> {
                         if (!informer.stopped().toCompletableFuture().isDone()) {
-                            failed(namespace, Failure.of(cause));
+                            recordFailure(namespace, Failure.of(cause));
                         }
                         return true;
                     })
@@ -88,7 +88,7 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
         });
     }
 
-    private void failed(String namespace, Failure failure) {
+    private void recordFailure(String namespace, Failure failure) {
         if (!failure.equals(failures.put(namespace, failure))) {
             LogEntry.of("cannot list objects of the cluster, retrying")
                     .with(LogKey.REASON, failure.reason())
@@ -104,36 +104,37 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
     public boolean synced() {
         return informers.keySet().stream()
                 .allMatch(namespace -> synced(namespace)
-                        || (!namespace.equals(ALL) && refusal(namespace).isPresent()));
+                        || (!namespace.equals(ALL_NAMESPACES)
+                                && refusal(namespace).isPresent()));
     }
 
     public boolean synced(String namespace) {
         return informer(namespace).hasSynced();
     }
 
-    boolean watching(String namespace) {
+    boolean isWatching(String namespace) {
         return informer(namespace).isWatching();
     }
 
     private SharedIndexInformer<T> informer(String namespace) {
-        return Optional.ofNullable(informers.get(namespace)).orElseGet(() -> informers.get(ALL));
+        return Optional.ofNullable(informers.get(namespace)).orElseGet(() -> informers.get(ALL_NAMESPACES));
     }
 
     /** Returns why the daemon may not list a namespace; empty if the list succeeded or has no result yet. */
     public Optional<String> refusal(String namespace) {
-        return failure(namespace).filter(Failure::refused).map(Failure::reason);
+        return findFailure(namespace).filter(Failure::refused).map(Failure::reason);
     }
 
     /** Returns why the initial lists are incomplete; empty if they are complete, or if nothing has failed so far. */
     Optional<String> problem() {
         return informers.keySet().stream()
-                .flatMap(namespace -> failure(namespace).stream())
+                .flatMap(namespace -> findFailure(namespace).stream())
                 .map(Failure::reason)
                 .findFirst();
     }
 
-    private Optional<Failure> failure(String namespace) {
-        return Optional.ofNullable(failures.get(namespace)).filter(failed -> !synced(namespace));
+    private Optional<Failure> findFailure(String namespace) {
+        return Optional.ofNullable(failures.get(namespace)).filter(failure -> !synced(namespace));
     }
 
     private static String key(String namespace, Optional<String> ensemble) {
@@ -147,11 +148,11 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
     List<T> of(String namespace, Optional<String> ensemble) {
         String key = key(namespace, ensemble);
         return informers.values().stream()
-                .flatMap(informer -> informer.getIndexer().byIndex(ENSEMBLE, key).stream())
+                .flatMap(informer -> informer.getIndexer().byIndex(ENSEMBLE_INDEX, key).stream())
                 .toList();
     }
 
-    List<T> in(String namespace) {
+    List<T> listInNamespace(String namespace) {
         return informers.values().stream()
                 .flatMap(informer -> informer.getIndexer().byIndex(Cache.NAMESPACE_INDEX, namespace).stream())
                 .toList();
@@ -180,8 +181,8 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
         }
 
         @Override
-        public void onUpdate(T before, T after) {
-            changed.accept(after);
+        public void onUpdate(T oldObject, T newObject) {
+            changed.accept(newObject);
         }
 
         @Override

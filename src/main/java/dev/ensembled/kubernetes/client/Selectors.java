@@ -15,14 +15,18 @@ public final class Selectors {
         if (selector == null) {
             return false;
         }
-        boolean all = selector.getMatchLabels() == null
+        boolean labelsMatch = selector.getMatchLabels() == null
                 || selector.getMatchLabels().entrySet().stream()
                         .allMatch(label -> label.getValue().equals(labels.get(label.getKey())));
-        return all && selector.getMatchExpressions().stream().allMatch(requirement -> meets(requirement, labels));
+        return labelsMatch
+                && selector.getMatchExpressions().stream().allMatch(requirement -> isSatisfied(requirement, labels));
     }
 
-    /** An unknown operator counts as a match, because one PDB too many is safer than one too few. */
-    private static boolean meets(LabelSelectorRequirement requirement, Map<String, String> labels) {
+    /**
+     * An unknown operator counts as a match, because it is safer to consider an unrelated PDB than to miss a relevant
+     * one.
+     */
+    private static boolean isSatisfied(LabelSelectorRequirement requirement, Map<String, String> labels) {
         String value = labels.get(requirement.getKey());
         return switch (requirement.getOperator()) {
             case "In" -> value != null && requirement.getValues().contains(value);

@@ -26,16 +26,16 @@ final class SharedStrings extends StringDeserializer {
 
     @Override
     public String deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-        return shared(super.deserialize(parser, context));
+        return intern(super.deserialize(parser, context));
     }
 
     @Override
     public String deserializeWithType(JsonParser parser, DeserializationContext context, TypeDeserializer type)
             throws IOException {
-        return shared(super.deserializeWithType(parser, context, type));
+        return intern(super.deserializeWithType(parser, context, type));
     }
 
-    private static String shared(String text) {
+    private static String intern(String text) {
         return text == null ? null : text.intern();
     }
 }

@@ -43,10 +43,10 @@ public final class ThrottledLookup<T> {
 
     /** Returns the cached result if it is recent enough, and otherwise runs the lookup. */
     public Optional<T> ask(String uid, Supplier<Optional<T>> lookup) {
-        routineInterval.ifPresent(spread -> cache.computeIfAbsent(
+        routineInterval.ifPresent(period -> cache.computeIfAbsent(
                 uid,
                 key -> new Result<>(
-                        clock.instant().minusMillis(Math.floorMod(key.hashCode(), spread.toMillis())),
+                        clock.instant().minusMillis(Math.floorMod(key.hashCode(), period.toMillis())),
                         Optional.empty())));
         return ask(uid, lookup, interval());
     }
@@ -54,16 +54,16 @@ public final class ThrottledLookup<T> {
     /** Returns a result that is no older than {@code maxAge}. */
     public Optional<T> ask(String uid, Supplier<Optional<T>> lookup, Duration maxAge) {
         Instant now = clock.instant();
-        Result<T> cached = cache.get(uid);
-        if (cached == null || now.isAfter(cached.fetchedAt().plus(maxAge))) {
-            cached = new Result<>(now, lookup.get());
+        Result<T> entry = cache.get(uid);
+        if (entry == null || now.isAfter(entry.fetchedAt().plus(maxAge))) {
+            entry = new Result<>(now, lookup.get());
             Duration interval = interval();
             cache.values()
                     .removeIf(result ->
                             now.isAfter(result.fetchedAt().plus(interval).plus(RETENTION)));
-            cache.put(uid, cached);
+            cache.put(uid, entry);
         }
-        return cached.result();
+        return entry.result();
     }
 
     /** Returns the last result, however old it is. */
@@ -72,9 +72,9 @@ public final class ThrottledLookup<T> {
     }
 
     private Duration interval() {
-        Duration scaled = INTERVAL_PER_POD.multipliedBy(cache.size());
+        Duration scaledInterval = INTERVAL_PER_POD.multipliedBy(cache.size());
         return routineInterval
-                .map(interval -> interval.compareTo(scaled) < 0 ? scaled : interval)
+                .map(interval -> interval.compareTo(scaledInterval) < 0 ? scaledInterval : interval)
                 .orElse(PROBLEM_INTERVAL);
     }
 }

@@ -11,31 +11,32 @@ import java.util.function.Supplier;
  */
 public final class WatchDelay {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
-    private static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private WatchDelay() {}
 
     /**
-     * Reads the cache until it has caught up.
+     * Polls the cache until it has caught up.
      *
-     * @param caughtUp whether a read contains the last write
-     * @return that read; empty if the cache has not caught up within half a second, or the thread is interrupted
+     * @param isCurrent tests whether a value includes the last write
+     * @return the first current value; empty if the cache has not caught up within half a second, or the thread is
+     *     interrupted
      */
-    public static <T> Optional<T> await(Supplier<T> cache, Predicate<T> caughtUp) {
+    public static <T> Optional<T> await(Supplier<T> cache, Predicate<T> isCurrent) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        T read = cache.get();
-        while (!caughtUp.test(read)) {
+        T value = cache.get();
+        while (!isCurrent.test(value)) {
             if (System.nanoTime() - deadline > 0) {
                 return Optional.empty();
             }
             try {
-                Thread.sleep(POLL.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
             }
-            read = cache.get();
+            value = cache.get();
         }
-        return Optional.of(read);
+        return Optional.of(value);
     }
 }

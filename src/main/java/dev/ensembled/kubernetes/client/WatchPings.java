@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 
 /**
- * Closes a watch whose API server does not answer a ping, so that the informer resumes it on a new connection. A watch
- * only receives data, so an API server that vanished without a TCP reset looks the same as a cluster in which nothing
- * changes.
+ * Closes a watch whose API server does not respond to a ping, so that the informer resumes it on a new connection. A
+ * watch only receives data, so an API server that vanished without a TCP reset looks the same as a cluster in which
+ * nothing changes.
  *
  * <p>The Kubernetes client neither sends pings through Vert.x nor exposes its WebSockets. The metrics interface is the
  * only place where Vert.x exposes them.
@@ -34,11 +34,11 @@ final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
      * Shared by all clients in this process. Apart from the pings, it is configured like the Kubernetes client's
      * default.
      */
-    static final Vertx VERTX = vertx();
+    static final Vertx VERTX = createVertx();
 
     private WatchPings() {}
 
-    private static Vertx vertx() {
+    private static Vertx createVertx() {
         System.setProperty(ResolverProvider.DISABLE_DNS_RESOLVER_PROP_NAME, "true");
         return Vertx.builder()
                 .with(new VertxOptions()
@@ -59,17 +59,17 @@ final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
     /** Starts pinging a new socket, and returns the timer's id. */
     @Override
     public Long connected(WebSocket socket) {
-        AtomicBoolean unanswered = new AtomicBoolean();
+        AtomicBoolean pongPending = new AtomicBoolean();
         socket.pongHandler(pong -> {
-            unanswered.set(false);
+            pongPending.set(false);
             // The client requests one frame at a time, and requests the next one only after a message, not after a
             // pong.
             socket.resume();
         });
-        return VERTX.setPeriodic(INTERVAL.toMillis(), timer -> {
+        return VERTX.setPeriodic(INTERVAL.toMillis(), timerId -> {
             if (socket.isClosed() || !isWatch(socket)) {
-                VERTX.cancelTimer(timer);
-            } else if (unanswered.getAndSet(true)) {
+                VERTX.cancelTimer(timerId);
+            } else if (pongPending.getAndSet(true)) {
                 LogEntry.of("the API server does not answer on a watch, reconnecting")
                         .with(LogKey.PLACE, socket.remoteAddress())
                         .info(LOG);
@@ -89,9 +89,9 @@ final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
     }
 
     @Override
-    public void disconnected(Long timer) {
-        if (timer != null) {
-            VERTX.cancelTimer(timer);
+    public void disconnected(Long timerId) {
+        if (timerId != null) {
+            VERTX.cancelTimer(timerId);
         }
     }
 }

@@ -9,29 +9,29 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Rejects every request that would change the cluster while this replica may not act. The client itself checks the
- * fence immediately before it sends a request, so no caller can forget to. Reviews and dry runs pass, because they
- * change nothing.
+ * Rejects every request that would change the cluster while this replica is not allowed to act. The client itself
+ * checks the fence immediately before it sends a request, so no caller can forget the check. Reviews and dry runs are
+ * allowed, because they change nothing.
  */
 record WriteFence(Fence fence) implements Interceptor {
     static final String NAME = "leadership";
 
-    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
     private static final String DRY_RUN = "dryRun=All";
 
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-        if (changes(request.method(), request.uri())) {
+        if (isMutating(request.method(), request.uri())) {
             fence.refusal().ifPresent(reason -> {
                 throw new KubernetesClientException("not sent: " + reason);
             });
         }
     }
 
-    static boolean changes(String method, URI uri) {
+    static boolean isMutating(String method, URI uri) {
         // An exec starts with a GET, but may change anything.
         return uri.getPath().endsWith("/exec")
-                || (!READS.contains(method) && !isDryRun(uri.getRawQuery()) && !isReview(uri.getPath()));
+                || (!READ_METHODS.contains(method) && !isDryRun(uri.getRawQuery()) && !isReview(uri.getPath()));
     }
 
     private static boolean isDryRun(String query) {

@@ -31,7 +31,7 @@ record DataPod(KubernetesClient client, Pod pod) {
     private static final long POLL_MILLIS = 500;
 
     /** Makes an API call, and converts a failure to an IOException with a message for the user. */
-    static <T> T calling(String action, Supplier<T> call) throws IOException {
+    static <T> T callApi(String action, Supplier<T> call) throws IOException {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
@@ -41,30 +41,30 @@ record DataPod(KubernetesClient client, Pod pod) {
 
     /**
      * Waits until the data container is ready; other containers may be waiting for a server. The timeout applies only
-     * while the pod is not running, so the work itself may take any time.
+     * while the pod is not running, so the work itself has no time limit.
      */
     void awaitReady() throws IOException, InterruptedException {
-        long since = System.nanoTime();
+        long waitStartNanos = System.nanoTime();
         String waitReason = "";
-        while (System.nanoTime() - since < START_TIMEOUT.toNanos()) {
+        while (System.nanoTime() - waitStartNanos < START_TIMEOUT.toNanos()) {
             try {
-                Pod now = resource().get();
-                if (isRemoved(now)) {
-                    throw evicted();
+                Pod livePod = resource().get();
+                if (isRemoved(livePod)) {
+                    throw evictedException();
                 }
-                Optional<String> reason = terminationReason(now);
+                Optional<String> reason = terminationReason(livePod);
                 if (reason.isPresent()) {
                     throw new IOException(reason.get());
                 }
-                if (isReady(now)) {
+                if (isReady(livePod)) {
                     return;
                 }
-                waitReason = waitingReason(now);
+                waitReason = waitingReason(livePod);
             } catch (KubernetesClientException e) {
                 waitReason = new ApiFailure(e).explained();
             }
             if (waitReason.isEmpty()) {
-                since = System.nanoTime();
+                waitStartNanos = System.nanoTime();
             }
             Thread.sleep(POLL_MILLIS);
         }
@@ -75,19 +75,19 @@ record DataPod(KubernetesClient client, Pod pod) {
      * Replaces a failure with an eviction error if the pod is being removed. A command in such a pod fails in many
      * ways, none of which names the cause.
      */
-    IOException explain(IOException failure) {
+    IOException translateFailure(IOException failure) {
         try {
-            return isRemoved(resource().get()) ? evicted() : failure;
+            return isRemoved(resource().get()) ? evictedException() : failure;
         } catch (KubernetesClientException e) {
             return failure;
         }
     }
 
-    private static boolean isRemoved(Pod now) {
-        return now == null || now.getMetadata().getDeletionTimestamp() != null;
+    private static boolean isRemoved(Pod livePod) {
+        return livePod == null || livePod.getMetadata().getDeletionTimestamp() != null;
     }
 
-    private EvictedException evicted() {
+    private EvictedException evictedException() {
         return new EvictedException(name() + " was evicted or deleted before it finished");
     }
 
@@ -107,16 +107,16 @@ record DataPod(KubernetesClient client, Pod pod) {
 
     /** Returns why the pod has terminated, as reported by Kubernetes or by its script; empty if it is still running. */
     static Optional<String> terminationReason(Pod pod) {
-        List<ContainerStateTerminated> terminated = pod.getStatus().getContainerStatuses().stream()
+        List<ContainerStateTerminated> terminations = pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> container.getName().equals(DataPods.SERVER))
                 .map(container -> container.getState().getTerminated())
                 .filter(Objects::nonNull)
                 .toList();
         // Check the container as well as the phase, because an injected sidecar keeps the pod running.
-        if (terminated.isEmpty() && !"Failed".equals(pod.getStatus().getPhase())) {
+        if (terminations.isEmpty() && !"Failed".equals(pod.getStatus().getPhase())) {
             return Optional.empty();
         }
-        Stream<String> message = terminated.stream().map(DataPod::terminationMessage);
+        Stream<String> message = terminations.stream().map(DataPod::terminationMessage);
         return Stream.concat(Stream.ofNullable(pod.getStatus().getMessage()), message)
                 .filter(text -> !text.isBlank())
                 .findFirst()
@@ -133,23 +133,23 @@ record DataPod(KubernetesClient client, Pod pod) {
         try {
             return PodProcess.start(resource().inContainer(DataPods.SERVER), command);
         } catch (IOException e) {
-            throw explain(e);
+            throw translateFailure(e);
         }
     }
 
     /** Runs a short command and returns its output. */
-    String output(String... command) throws IOException, InterruptedException {
+    String runForOutput(String... command) throws IOException, InterruptedException {
         try (PodProcess process = run(command)) {
-            byte[] block = new byte[1024];
+            byte[] buffer = new byte[1024];
             ByteArrayOutputStream output = new ByteArrayOutputStream();
-            for (int read = process.read(block, 0, block.length); read >= 0; ) {
-                output.write(block, 0, read);
-                read = process.read(block, 0, block.length);
+            for (int bytesRead = process.read(buffer, 0, buffer.length); bytesRead >= 0; ) {
+                output.write(buffer, 0, bytesRead);
+                bytesRead = process.read(buffer, 0, buffer.length);
             }
             process.await();
             return output.toString(StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw explain(e);
+            throw translateFailure(e);
         }
     }
 
@@ -158,8 +158,8 @@ record DataPod(KubernetesClient client, Pod pod) {
         // An interrupted thread cannot call the API server.
         boolean interrupted = Thread.interrupted();
         try {
-            calling("delete " + name(), () -> resource().delete());
-            calling(name() + " has not ended", () -> resource()
+            callApi("delete " + name(), () -> resource().delete());
+            callApi(name() + " has not ended", () -> resource()
                     .waitUntilCondition(Objects::isNull, DELETION_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } finally {
             if (interrupted) {
@@ -169,7 +169,7 @@ record DataPod(KubernetesClient client, Pod pod) {
     }
 
     /**
-     * Deletes the pod on a best-effort basis. Otherwise the ensemble's next operation deletes it, or Kubernetes
+     * Deletes the pod on a best-effort basis. If that fails, the ensemble's next operation deletes it, or Kubernetes
      * terminates it at its deadline.
      */
     void release() {

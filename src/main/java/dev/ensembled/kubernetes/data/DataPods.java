@@ -51,19 +51,19 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
     static final String RESULT = BACKUP + CopyScript.RESULT;
 
     /** The label of a pod that reads a member's volumes. */
-    static final String READING = "ensembled.dev/reading";
+    static final String READER_LABEL = "ensembled.dev/reading";
 
-    /** The directory under which a reading pod mounts the member's volumes. */
-    private static final String SOURCE = "/ensembled-source";
+    /** The directory under which a reader pod mounts the member's volumes. */
+    private static final String SOURCE_DIRECTORY = "/ensembled-source";
 
-    private static final String SOURCE_VOLUME = "source-";
+    private static final String SOURCE_VOLUME_PREFIX = "source-";
 
     /** The environment variable that holds the script to fill a server's volumes. */
-    private static final String FILL = "ENSEMBLED_FILL";
+    private static final String FILL_SCRIPT_VARIABLE = "ENSEMBLED_FILL";
 
     /**
-     * Stands in for the UID in these pods' start permits, which are written before the UID is known. A clone of such a
-     * pod is harmless: a copying pod has no server's volume, and a filling pod does nothing by itself.
+     * A placeholder for the UID in these pods' start permits, which are written before the UID is known. A clone of
+     * such a pod is harmless: a backup pod mounts no server's volume, and a restore pod does nothing by itself.
      */
     private static final String PLACEHOLDER_UID = "data";
 
@@ -80,18 +80,18 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
      * Returns the pod that copies the data from the running ensemble. It becomes ready when the copy is complete. None
      * of the ensemble's objects selects its labels, and it may share a node with a server.
      *
-     * @param servers the ensemble's pods. The backup uses the image that they run, because the template's image may be
-     *     broken or not rolled out yet
+     * @param servers the ensemble's pods. The backup uses the image that they are running, because the template's image
+     *     may be broken or not rolled out yet
      */
-    Pod copying(Membership committed, List<Pod> servers) {
-        Pod pod = pod(
+    Pod backupPod(Membership membership, List<Pod> servers) {
+        Pod pod = buildPod(
                 names.id().name() + "-backup-",
                 "backup-" + (CopyScript.LEARNER - desired.firstId()),
                 // The script queries the plaintext port. Only this pod can reach the port, so it stays open even if
                 // clients must use TLS.
-                permit(StartPermit.JOIN, CopyScript.LEARNER, committed.withTlsOnly(Set.of())),
+                permit(StartPermit.JOIN, CopyScript.LEARNER, membership.withTlsOnly(Set.of())),
                 DataPods::emptyDir,
-                server -> copying(server, runningImage(servers).orElse(server.getImage())));
+                server -> backupContainer(server, runningImage(servers).orElse(server.getImage())));
         Set<String> labels = pod.getMetadata().getLabels().keySet();
         labels.removeAll(names.podSelector().keySet());
         labels.removeAll(names.labels("server").keySet());
@@ -104,35 +104,44 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
      * Returns the pod that copies the data from a member's volumes, which it mounts read-only. It has a server's
      * labels, so that the other members' volumes are not provisioned on its node.
      */
-    Pod reading(int member) {
+    Pod readerPod(int member) {
         String server = names.pod(member);
         List<String> claims = set.getSpec().getVolumeClaimTemplates().stream()
                 .map(claim -> claim.getMetadata().getName())
                 .toList();
-        Pod pod = pod(server + "-read-", server, "", DataPods::emptyDir, plain -> reading(plain, claims));
-        pod.getMetadata().getLabels().put(READING, "true");
-        claims.forEach(
-                claim -> pod.getSpec().getVolumes().add(claimVolume(SOURCE_VOLUME + claim, claim + "-" + server)));
+        Pod pod = buildPod(
+                server + "-read-",
+                server,
+                "",
+                DataPods::emptyDir,
+                baseContainer -> readerContainer(baseContainer, claims));
+        pod.getMetadata().getLabels().put(READER_LABEL, "true");
+        claims.forEach(claim ->
+                pod.getSpec().getVolumes().add(claimVolume(SOURCE_VOLUME_PREFIX + claim, claim + "-" + server)));
         return pod;
     }
 
-    private static Container reading(Container server, List<String> claims) {
+    private static Container readerContainer(Container server, List<String> claims) {
         List<VolumeMount> sources = server.getVolumeMounts().stream()
                 .filter(mount -> claims.contains(mount.getName()))
                 .map(mount -> new VolumeMountBuilder(mount)
-                        .withName(SOURCE_VOLUME + mount.getName())
-                        .withMountPath(SOURCE + mount.getMountPath())
+                        .withName(SOURCE_VOLUME_PREFIX + mount.getName())
+                        .withMountPath(SOURCE_DIRECTORY + mount.getMountPath())
                         .withReadOnly(true)
                         .build())
                 .toList();
-        boolean hasLog = sources.stream().anyMatch(mount -> mount.getMountPath().equals(SOURCE + "/datalog"));
-        return new ContainerBuilder(copying(server, server.getImage()))
+        boolean hasLog = sources.stream().anyMatch(mount -> mount.getMountPath().equals(SOURCE_DIRECTORY + "/datalog"));
+        return new ContainerBuilder(backupContainer(server, server.getImage()))
                 .addAllToVolumeMounts(sources)
                 .addToEnv(
-                        new EnvVar("ENSEMBLED_SOURCE_DATA", SOURCE + "/data", null),
-                        new EnvVar("ENSEMBLED_SOURCE_DATALOG", SOURCE + (hasLog ? "/datalog" : "/data"), null),
-                        new EnvVar("ENSEMBLED_SOURCE_FORMER_DATALOG", SOURCE + "/ensembled-former-datalog", null),
-                        new EnvVar("ENSEMBLED_SOURCE_OWNER", SOURCE + "/data/ensembled/ensemble", null),
+                        new EnvVar("ENSEMBLED_SOURCE_DATA", SOURCE_DIRECTORY + "/data", null),
+                        new EnvVar(
+                                "ENSEMBLED_SOURCE_DATALOG", SOURCE_DIRECTORY + (hasLog ? "/datalog" : "/data"), null),
+                        new EnvVar(
+                                "ENSEMBLED_SOURCE_FORMER_DATALOG",
+                                SOURCE_DIRECTORY + "/ensembled-former-datalog",
+                                null),
+                        new EnvVar("ENSEMBLED_SOURCE_OWNER", SOURCE_DIRECTORY + "/data/ensembled/ensemble", null),
                         new EnvVar("ENSEMBLED_ZOO_CFG", "/ensembled/zoo.cfg", null))
                 .build();
     }
@@ -161,7 +170,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .findFirst();
     }
 
-    private static Container copying(Container server, String image) {
+    private static Container backupContainer(Container server, String image) {
         List<String> command = new ArrayList<>(
                 List.of("/bin/bash", "-c", escape(CopyScript.text() + "\nexec sleep infinity\n"), "copy.sh"));
         command.addAll(server.getCommand());
@@ -185,20 +194,20 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
      * small one without it.
      */
     private static ResourceRequirements withoutDiskLimit(ResourceRequirements resources) {
-        ResourceRequirements changed = new ResourceRequirementsBuilder(resources).build();
+        ResourceRequirements adjustedResources = new ResourceRequirementsBuilder(resources).build();
         // Kubernetes uses the limit as the request if no request is set.
-        Optional.ofNullable(changed.getLimits().remove(EPHEMERAL_STORAGE))
-                .ifPresent(limit -> changed.getRequests().putIfAbsent(EPHEMERAL_STORAGE, limit));
-        return changed;
+        Optional.ofNullable(adjustedResources.getLimits().remove(EPHEMERAL_STORAGE))
+                .ifPresent(limit -> adjustedResources.getRequests().putIfAbsent(EPHEMERAL_STORAGE, limit));
+        return adjustedResources;
     }
 
     /**
      * Returns the pod that fills a member's volumes. It has a server's labels, so that the volumes are provisioned
      * where the servers can be spread.
      */
-    Pod filling(int member, Membership voters) {
+    Pod restorePod(int member, Membership voters) {
         String pod = names.pod(member);
-        return pod(
+        return buildPod(
                 pod + "-fill-",
                 pod,
                 permit(StartPermit.BOOTSTRAP, member, voters),
@@ -206,7 +215,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 server -> new ContainerBuilder(server)
                         .withCommand("/bin/bash", "-c", "exec sleep infinity")
                         .addNewEnv()
-                        .withName(FILL)
+                        .withName(FILL_SCRIPT_VARIABLE)
                         .withValue(escape(fillScript()))
                         .endEnv()
                         .build());
@@ -220,12 +229,12 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
         return CopyScript.text(Manifests.class, "start-disk.sh") + CopyScript.text(DataPods.class, "fill.sh");
     }
 
-    /** Returns the command that fills the volumes in a filling pod from standard input. */
+    /** Returns the command that fills a restore pod's volumes from standard input. */
     static String[] fill(int member, long epoch, Snapshot snapshot) {
         return new String[] {
             "/bin/bash",
             "-c",
-            "exec /bin/bash -c \"$" + FILL + "\" \"$@\"",
+            "exec /bin/bash -c \"$" + FILL_SCRIPT_VARIABLE + "\" \"$@\"",
             "fill.sh",
             "fill.sh",
             Integer.toString(member),
@@ -246,30 +255,35 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
 
     /** The learner that receives the data only makes outgoing connections, so it listens on the loopback address. */
     private Endpoint endpoint(int member) {
-        Endpoint usual = names.endpoint(member);
+        Endpoint defaultEndpoint = names.endpoint(member);
         return member == CopyScript.LEARNER
-                ? new Endpoint(LOOPBACK, usual.quorumPort(), usual.electionPort(), LOOPBACK, usual.clientPort())
-                : usual;
+                ? new Endpoint(
+                        LOOPBACK,
+                        defaultEndpoint.quorumPort(),
+                        defaultEndpoint.electionPort(),
+                        LOOPBACK,
+                        defaultEndpoint.clientPort())
+                : defaultEndpoint;
     }
 
     /**
      * Builds a pod from the servers' template. Sidecars are dropped, because the data does not depend on them. Init
      * containers are kept, because they may prepare something that a server needs.
      *
-     * @param volume returns the volume that replaces a claim template
+     * @param volumeFactory returns the volume that replaces a claim template
      */
-    private Pod pod(
+    private Pod buildPod(
             String name,
             String hostname,
             String permit,
-            Function<String, Volume> volume,
-            Function<Container, Container> task) {
+            Function<String, Volume> volumeFactory,
+            Function<Container, Container> customizer) {
         var template = set.getSpec().getTemplate();
         Container server = template.getSpec().getContainers().stream()
                 .filter(container -> container.getName().equals(SERVER))
                 .findFirst()
                 .orElseThrow();
-        Container plain = new ContainerBuilder(server)
+        Container baseContainer = new ContainerBuilder(server)
                 .withPorts(List.of())
                 .withStartupProbe(null)
                 .withReadinessProbe(null)
@@ -286,18 +300,19 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .editMetadata()
                 .withNamespace(names.id().namespace())
                 .withGenerateName(name)
-                .withOwnerReferences(controller())
+                .withOwnerReferences(controllerReference())
                 .addToLabels(ObjectNames.DATA_LABEL, names.id().name())
                 .addToAnnotations(StartPermitText.KEY, permit)
                 .endMetadata()
                 .withSpec(new PodSpecBuilder(template.getSpec())
-                        .withContainers(task.apply(plain))
+                        .withContainers(customizer.apply(baseContainer))
                         .withHostname(hostname)
                         .withRestartPolicy("Never")
                         .withActiveDeadlineSeconds(ACTIVE_DEADLINE.toSeconds())
                         .withTerminationGracePeriodSeconds(1L)
                         .addAllToVolumes(set.getSpec().getVolumeClaimTemplates().stream()
-                                .map(claim -> volume.apply(claim.getMetadata().getName()))
+                                .map(claim ->
+                                        volumeFactory.apply(claim.getMetadata().getName()))
                                 .toList())
                         .build())
                 .build();
@@ -308,7 +323,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
      * the StatefulSet would disown these pods. Unlike the servers, they need not outlive the resource
      * (docs/decisions/0003-no-owner-references.md).
      */
-    private OwnerReference controller() {
+    private OwnerReference controllerReference() {
         return new OwnerReferenceBuilder()
                 .withApiVersion(HasMetadata.getApiVersion(ZooKeeperEnsemble.class))
                 .withKind(HasMetadata.getKind(ZooKeeperEnsemble.class))

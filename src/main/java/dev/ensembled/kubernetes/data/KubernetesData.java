@@ -36,22 +36,22 @@ import java.util.function.Predicate;
  */
 public final class KubernetesData implements EnsembleData {
     /** The pod label that identifies the daemon process that uses the pod. */
-    private static final String PROCESS = "ensembled.dev/process";
+    private static final String PROCESS_LABEL = "ensembled.dev/process";
 
     /** The line that the script prints when it is ready to receive a snapshot. */
-    private static final String READY = "ready\n";
+    private static final String READY_LINE = "ready\n";
 
-    private static final int GONE_WITHIN_MINUTES = 2;
+    private static final int DELETION_TIMEOUT_MINUTES = 2;
 
     private final KubernetesClient client;
-    private final String process = UUID.randomUUID().toString();
+    private final String processId = UUID.randomUUID().toString();
 
     public KubernetesData(KubernetesClient client) {
         this.client = client;
     }
 
     @Override
-    public Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException {
+    public Copy copy(Desired desired, Membership membership) throws IOException, InterruptedException {
         DataPods pods = pods(desired);
         // A restore deletes the backup's pod. The backup's next attempt must not in turn delete the restore's pods.
         if (pods.set().getSpec().getReplicas() == 0) {
@@ -60,31 +60,31 @@ public final class KubernetesData implements EnsembleData {
         // A pod may be left over if the API server or its node did not respond. It has its own volumes, so there is no
         // need to wait for it.
         for (Pod leftover : pods(desired.id())) {
-            DataPod.calling("delete pod " + leftover.getMetadata().getName(), () -> client.resource(leftover)
+            DataPod.callApi("delete pod " + leftover.getMetadata().getName(), () -> client.resource(leftover)
                     .delete());
         }
         List<Pod> servers =
-                DataPod.calling("list the pods of " + desired.id(), () -> new FreshObjects(client).pods(pods.names()));
-        return awaitCopy(create(pods.copying(committed, servers)));
+                DataPod.callApi("list the pods of " + desired.id(), () -> new FreshObjects(client).pods(pods.names()));
+        return awaitCopy(createPod(pods.backupPod(membership, servers)));
     }
 
     @Override
     public Copy copyOfVolumes(Desired desired, int member) throws IOException, InterruptedException {
         DataPods pods = pods(desired);
-        requireNoServers(pods.set());
+        requireServersStopped(pods.set());
         // An earlier attempt may still be writing to these volumes.
-        delete(desired.id(), pod -> true);
+        deletePods(desired.id(), pod -> true);
         // Without its PVCs the pod would stay pending. With empty PVCs, it reports that they have no data.
         for (PersistentVolumeClaim claim : pods.claims(member)) {
             ensureClaim(claim);
         }
-        return awaitCopy(create(pods.reading(member)));
+        return awaitCopy(createPod(pods.readerPod(member)));
     }
 
     private static Copy awaitCopy(DataPod pod) throws IOException, InterruptedException {
         try {
             pod.awaitReady();
-            Result result = Result.of(pod.output("cat", DataPods.RESULT));
+            Result result = Result.of(pod.runForOutput("cat", DataPods.RESULT));
             String file = DataPods.BACKUP + result.file();
             return new Copy(result, () -> new PodFile(pod, file, result.bytes()), pod::release);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -115,57 +115,57 @@ public final class KubernetesData implements EnsembleData {
     private void withVolumes(Desired desired, Set<Integer> servers, Membership membership, VolumeWork work)
             throws IOException, InterruptedException {
         DataPods pods = pods(desired);
-        requireNoServers(pods.set());
+        requireServersStopped(pods.set());
         // An earlier attempt may still be writing to these volumes.
-        delete(desired.id(), pod -> !isSourceOfThisProcess(pod));
-        SortedMap<Integer, DataPod> filling = new TreeMap<>();
+        deletePods(desired.id(), pod -> !isSourceOfThisProcess(pod));
+        SortedMap<Integer, DataPod> restorePods = new TreeMap<>();
         try {
             for (int server : servers) {
                 for (PersistentVolumeClaim claim : pods.claims(server)) {
                     ensureClaim(claim);
                 }
-                filling.put(server, create(pods.filling(server, membership)));
+                restorePods.put(server, createPod(pods.restorePod(server, membership)));
             }
-            for (DataPod pod : filling.values()) {
+            for (DataPod pod : restorePods.values()) {
                 pod.awaitReady();
             }
-            for (Map.Entry<Integer, DataPod> entry : filling.entrySet()) {
-                requireNoServers(set(pods.names()));
+            for (Map.Entry<Integer, DataPod> entry : restorePods.entrySet()) {
+                requireServersStopped(readStatefulSet(pods.names()));
                 work.run(entry.getKey(), entry.getValue());
             }
         } finally {
-            delete(desired.id(), pod -> !isSourceOfThisProcess(pod));
+            deletePods(desired.id(), pod -> !isSourceOfThisProcess(pod));
         }
     }
 
     /** Whether the pod holds the snapshot from which this process fills the volumes. */
     private boolean isSourceOfThisProcess(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels();
-        return labels.containsKey(DataPods.READING) && process.equals(labels.get(PROCESS));
+        return labels.containsKey(DataPods.READER_LABEL) && processId.equals(labels.get(PROCESS_LABEL));
     }
 
-    private static void requireNoServers(StatefulSet set) throws IOException {
-        if (set.getSpec().getReplicas() != 0) {
-            throw new IOException(
-                    "servers of " + set.getMetadata().getName() + " may run, so their volumes cannot be filled");
+    private static void requireServersStopped(StatefulSet statefulSet) throws IOException {
+        if (statefulSet.getSpec().getReplicas() != 0) {
+            throw new IOException("servers of " + statefulSet.getMetadata().getName()
+                    + " may run, so their volumes cannot be filled");
         }
     }
 
-    private DataPod create(Pod pod) throws IOException {
-        pod.getMetadata().getLabels().put(PROCESS, process);
+    private DataPod createPod(Pod pod) throws IOException {
+        pod.getMetadata().getLabels().put(PROCESS_LABEL, processId);
         return new DataPod(
-                client, DataPod.calling("create pod " + pod.getMetadata().getGenerateName(), () -> client.resource(pod)
+                client, DataPod.callApi("create pod " + pod.getMetadata().getGenerateName(), () -> client.resource(pod)
                         .create()));
     }
 
     private void ensureClaim(PersistentVolumeClaim claim) throws IOException {
-        DataPod.calling("create PVC " + claim.getMetadata().getName(), () -> {
-            Resource<PersistentVolumeClaim> existing = client.resource(claim);
-            PersistentVolumeClaim found = existing.get();
-            if (found != null && found.getMetadata().getDeletionTimestamp() != null) {
-                found = existing.waitUntilCondition(Objects::isNull, GONE_WITHIN_MINUTES, TimeUnit.MINUTES);
+        DataPod.callApi("create PVC " + claim.getMetadata().getName(), () -> {
+            Resource<PersistentVolumeClaim> resource = client.resource(claim);
+            PersistentVolumeClaim liveClaim = resource.get();
+            if (liveClaim != null && liveClaim.getMetadata().getDeletionTimestamp() != null) {
+                liveClaim = resource.waitUntilCondition(Objects::isNull, DELETION_TIMEOUT_MINUTES, TimeUnit.MINUTES);
             }
-            return found == null ? existing.create() : found;
+            return liveClaim == null ? resource.create() : liveClaim;
         });
     }
 
@@ -173,12 +173,12 @@ public final class KubernetesData implements EnsembleData {
             throws IOException, InterruptedException {
         try (PodProcess process = pod.run(DataPods.fill(member, epoch, snapshot));
                 InputStream content = snapshot.open()) {
-            if (process.read(new byte[READY.length()], 0, READY.length()) > 0) {
+            if (process.read(new byte[READY_LINE.length()], 0, READY_LINE.length()) > 0) {
                 process.write(content, snapshot.bytes());
             }
             process.await();
         } catch (IOException e) {
-            throw pod.explain(e);
+            throw pod.translateFailure(e);
         }
     }
 
@@ -189,7 +189,7 @@ public final class KubernetesData implements EnsembleData {
         ObjectNames names = ObjectNames.of(desired);
         String namespace = names.id().namespace();
         for (String verb : List.of("get", "create")) {
-            boolean allowed = DataPod.calling("check the daemon's RBAC permissions", () -> client.authorization()
+            boolean allowed = DataPod.callApi("check the daemon's RBAC permissions", () -> client.authorization()
                     .v1()
                     .selfSubjectAccessReview()
                     .create(new SelfSubjectAccessReviewBuilder()
@@ -211,11 +211,11 @@ public final class KubernetesData implements EnsembleData {
                                 + " chart (docs/backups.md#on-kubernetes). For one recovery, see docs/stalled.md#recover-from-a-surviving-member");
             }
         }
-        return DataPods.of(desired, set(names), uid(names.id()));
+        return DataPods.of(desired, readStatefulSet(names), readResourceUid(names.id()));
     }
 
-    private String uid(EnsembleId id) throws IOException {
-        HasMetadata resource = DataPod.calling(
+    private String readResourceUid(EnsembleId id) throws IOException {
+        HasMetadata resource = DataPod.callApi(
                 "read the resource of " + id, () -> client.genericKubernetesResources(ClusterCache.RESOURCE)
                         .inNamespace(id.namespace())
                         .withName(id.name())
@@ -226,25 +226,26 @@ public final class KubernetesData implements EnsembleData {
         return resource.getMetadata().getUid();
     }
 
-    private StatefulSet set(ObjectNames names) throws IOException {
-        return DataPod.calling(
+    private StatefulSet readStatefulSet(ObjectNames names) throws IOException {
+        return DataPod.callApi(
                         "read the StatefulSet of " + names.id(), () -> new FreshObjects(client).statefulSet(names))
                 .orElseThrow(() -> new IOException("StatefulSet/" + names.statefulSet() + " does not exist"));
     }
 
     @Override
     public void clean(EnsembleId ensemble) throws IOException {
-        delete(ensemble, pod -> !process.equals(pod.getMetadata().getLabels().get(PROCESS)));
+        deletePods(
+                ensemble, pod -> !processId.equals(pod.getMetadata().getLabels().get(PROCESS_LABEL)));
     }
 
-    private void delete(EnsembleId ensemble, Predicate<Pod> filter) throws IOException {
+    private void deletePods(EnsembleId ensemble, Predicate<Pod> filter) throws IOException {
         for (Pod pod : pods(ensemble).stream().filter(filter).toList()) {
             new DataPod(client, pod).delete();
         }
     }
 
     private List<Pod> pods(EnsembleId ensemble) throws IOException {
-        return DataPod.calling("list the pods of backups", () -> client.pods()
+        return DataPod.callApi("list the pods of backups", () -> client.pods()
                 .inNamespace(ensemble.namespace())
                 .withLabel(ObjectNames.DATA_LABEL, ensemble.name())
                 .list()

@@ -10,38 +10,38 @@ import java.io.InputStream;
 final class PodFile extends InputStream {
     private final DataPod pod;
     private final PodProcess process;
-    private long remaining;
+    private long remainingBytes;
 
     PodFile(DataPod pod, String path, long bytes) throws IOException {
         // The end of the output can be lost if a process exits before all of it is forwarded (kubernetes#60140). This
         // command therefore waits on its input, which is closed with the stream.
         this.process = pod.run("/bin/bash", "-c", "cat -- \"$0\" && read -r", path);
         this.pod = pod;
-        this.remaining = bytes;
+        this.remainingBytes = bytes;
     }
 
     @Override
-    public int read(byte[] block, int offset, int length) throws IOException {
-        if (remaining == 0 || length == 0) {
-            return remaining == 0 ? -1 : 0;
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+        if (remainingBytes == 0 || length == 0) {
+            return remainingBytes == 0 ? -1 : 0;
         }
         try {
-            int read = process.read(block, offset, (int) Math.min(length, remaining));
-            if (read < 0) {
+            int bytesRead = process.read(buffer, offset, (int) Math.min(length, remainingBytes));
+            if (bytesRead < 0) {
                 throw new EOFException(
-                        "the connection to the pod ended " + remaining + " bytes before the end of the file");
+                        "the connection to the pod ended " + remainingBytes + " bytes before the end of the file");
             }
-            remaining -= read;
-            return read;
+            remainingBytes -= bytesRead;
+            return bytesRead;
         } catch (IOException e) {
-            throw pod.explain(e);
+            throw pod.translateFailure(e);
         }
     }
 
     @Override
     public int read() throws IOException {
-        byte[] single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(single[0]);
+        byte[] oneByte = new byte[1];
+        return read(oneByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(oneByte[0]);
     }
 
     @Override

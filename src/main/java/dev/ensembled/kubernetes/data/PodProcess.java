@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * neither fails nor closes.
  */
 final class PodProcess implements AutoCloseable {
-    private static final int IDLE_MINUTES = 5;
+    private static final int IDLE_TIMEOUT_MINUTES = 5;
     private static final int BLOCK_SIZE = 1 << 16;
 
     private final ExecWatch process;
@@ -36,7 +36,7 @@ final class PodProcess implements AutoCloseable {
 
     static PodProcess start(ContainerResource container, String... command) throws IOException {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        return DataPod.calling(
+        return DataPod.callApi(
                 "run a command in a pod",
                 () -> new PodProcess(
                         container
@@ -49,17 +49,17 @@ final class PodProcess implements AutoCloseable {
 
     /**
      * Writes to the process's standard input, which cannot signal EOF. The process must read everything: if it exits
-     * early, neither its exit code nor its errors arrive.
+     * early, its exit code and error output are lost.
      */
     void write(InputStream content, long bytes) throws IOException {
-        byte[] block = new byte[BLOCK_SIZE];
-        for (long remaining = bytes; remaining > 0; ) {
-            int length = content.read(block, 0, (int) Math.min(block.length, remaining));
+        byte[] buffer = new byte[BLOCK_SIZE];
+        for (long remainingBytes = bytes; remainingBytes > 0; ) {
+            int length = content.read(buffer, 0, (int) Math.min(buffer.length, remainingBytes));
             if (length < 0) {
-                throw new EOFException("the backup ended " + remaining + " bytes early");
+                throw new EOFException("the backup ended " + remainingBytes + " bytes early");
             }
-            remaining -= withTimeout(() -> {
-                process.getInput().write(block, 0, length);
+            remainingBytes -= withTimeout(() -> {
+                process.getInput().write(buffer, 0, length);
                 return length;
             });
         }
@@ -70,17 +70,17 @@ final class PodProcess implements AutoCloseable {
     }
 
     /** Reads from the process's standard output. */
-    int read(byte[] block, int offset, int length) throws IOException {
-        return withTimeout(() -> process.getOutput().read(block, offset, length));
+    int read(byte[] buffer, int offset, int length) throws IOException {
+        return withTimeout(() -> process.getOutput().read(buffer, offset, length));
     }
 
     private <T> T withTimeout(Call<T> call) throws IOException {
-        CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(IDLE_MINUTES, TimeUnit.MINUTES);
+        CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES);
         // Failing the exit code makes the streams fail too, though they do not report the cause.
-        var unused = result.whenComplete((done, timeout) -> {
+        var unused = result.whenComplete((value, timeout) -> {
             if (timeout != null) {
                 process.exitCode()
-                        .completeExceptionally(new IOException("no progress for " + IDLE_MINUTES + " minutes"));
+                        .completeExceptionally(new IOException("no progress for " + IDLE_TIMEOUT_MINUTES + " minutes"));
             }
         });
         try {
@@ -88,7 +88,7 @@ final class PodProcess implements AutoCloseable {
         } catch (KubernetesClientException e) {
             throw new IOException(new ApiFailure(e).message(), e);
         } catch (IOException e) {
-            throw process.exitCode().isDone() ? new IOException(describe(e.toString()), e) : e;
+            throw process.exitCode().isDone() ? new IOException(describeFailure(e.toString()), e) : e;
         } finally {
             result.complete(null);
         }
@@ -97,16 +97,16 @@ final class PodProcess implements AutoCloseable {
     /** Waits for the process to exit. If it failed, throws an exception with its standard error. */
     void await() throws IOException, InterruptedException {
         try {
-            Integer code = process.exitCode().get(IDLE_MINUTES, TimeUnit.MINUTES);
-            if (code == null || code != 0) {
-                throw new IOException(describe("exit code " + code));
+            Integer exitCode = process.exitCode().get(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES);
+            if (exitCode == null || exitCode != 0) {
+                throw new IOException(describeFailure("exit code " + exitCode));
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(describe(e.toString()), e);
+            throw new IOException(describeFailure(e.toString()), e);
         }
     }
 
-    private String describe(String fallback) {
+    private String describeFailure(String fallback) {
         String stderr = errors.toString(StandardCharsets.UTF_8).strip();
         return stderr.isEmpty() ? "the command in the pod has failed: " + fallback : stderr;
     }

@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 public final class KubernetesLease implements LeaseStore {
     private static final String HINT_PREFIX = "hint.ensembled.dev/";
-    private static final Duration UNKNOWN = Duration.ZERO;
+    private static final Duration UNKNOWN_DURATION = Duration.ZERO;
 
     private final KubernetesClient client;
     private final String namespace;
@@ -49,25 +49,25 @@ public final class KubernetesLease implements LeaseStore {
     @Override
     public LeaseRecord read() throws IOException {
         try {
-            return record(Objects.requireNonNullElseGet(lease().get(), this::create));
+            return toRecord(Objects.requireNonNullElseGet(leaseResource().get(), this::create));
         } catch (KubernetesClientException e) {
-            throw failed(e);
+            throw toIoException(e);
         }
     }
 
     /**
      * Creates the Lease by server-side apply, because only then can RBAC limit {@code create} to one name. The apply
-     * sets no field, so it changes nothing if a different replica was faster.
+     * sets no fields, so it changes nothing if a different replica created the Lease first.
      */
     private Lease create() {
         return client.leases()
                 .inNamespace(namespace)
-                .resource(named())
+                .resource(emptyLease())
                 .fieldManager(RecentWrites.FIELD_MANAGER)
                 .serverSideApply();
     }
 
-    private Lease named() {
+    private Lease emptyLease() {
         return new LeaseBuilder().withNewMetadata().withName(name).endMetadata().build();
     }
 
@@ -81,19 +81,20 @@ public final class KubernetesLease implements LeaseStore {
                 .withNewSpec()
                 .withHolderIdentity(record.holder().orElse(""))
                 .withLeaseDurationSeconds((int) record.duration().toSeconds())
-                .withAcquireTime(record.acquired().map(KubernetesLease::time).orElse(null))
-                .withRenewTime(record.renewed().map(KubernetesLease::time).orElse(null))
+                .withAcquireTime(
+                        record.acquired().map(KubernetesLease::toApiTime).orElse(null))
+                .withRenewTime(record.renewed().map(KubernetesLease::toApiTime).orElse(null))
                 .withLeaseTransitions(record.transitions())
                 .endSpec()
                 .build();
         try {
-            return Optional.of(record(patch(change)));
+            return Optional.of(toRecord(patch(change)));
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.isConflict() || failure.notFound()) {
                 return Optional.empty();
             }
-            throw failed(e);
+            throw toIoException(e);
         }
     }
 
@@ -107,7 +108,7 @@ public final class KubernetesLease implements LeaseStore {
         try {
             patch(change);
         } catch (KubernetesClientException e) {
-            throw failed(e);
+            throw toIoException(e);
         }
     }
 
@@ -115,7 +116,7 @@ public final class KubernetesLease implements LeaseStore {
         // Given only a name, the client would read the lease before it patches it.
         return client.leases()
                 .inNamespace(namespace)
-                .resource(named())
+                .resource(emptyLease())
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         client.getKubernetesSerialization().asJson(change));
@@ -131,25 +132,25 @@ public final class KubernetesLease implements LeaseStore {
         client.close();
     }
 
-    private Resource<Lease> lease() {
+    private Resource<Lease> leaseResource() {
         return client.leases().inNamespace(namespace).withName(name);
     }
 
-    private static LeaseRecord record(Lease lease) {
+    private static LeaseRecord toRecord(Lease lease) {
         LeaseSpec spec = Objects.requireNonNullElseGet(lease.getSpec(), LeaseSpec::new);
         return new LeaseRecord(
                 Optional.ofNullable(spec.getHolderIdentity()).filter(holder -> !holder.isEmpty()),
                 Optional.ofNullable(spec.getLeaseDurationSeconds())
                         .map(Duration::ofSeconds)
-                        .orElse(UNKNOWN),
+                        .orElse(UNKNOWN_DURATION),
                 Optional.ofNullable(spec.getAcquireTime()).map(ZonedDateTime::toInstant),
                 Optional.ofNullable(spec.getRenewTime()).map(ZonedDateTime::toInstant),
                 Objects.requireNonNullElse(spec.getLeaseTransitions(), 0),
-                hints(lease.getMetadata()),
+                parseHints(lease.getMetadata()),
                 lease.getMetadata().getResourceVersion());
     }
 
-    private static Map<String, String> hints(ObjectMeta metadata) {
+    private static Map<String, String> parseHints(ObjectMeta metadata) {
         Map<String, String> hints = new HashMap<>();
         Objects.requireNonNullElse(metadata.getAnnotations(), Map.<String, String>of())
                 .forEach((key, value) -> {
@@ -163,11 +164,11 @@ public final class KubernetesLease implements LeaseStore {
     /**
      * Truncates a time to microseconds, as the API server stores it, so that it compares equal when it is read back.
      */
-    private static ZonedDateTime time(Instant at) {
-        return at.truncatedTo(java.time.temporal.ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
+    private static ZonedDateTime toApiTime(Instant instant) {
+        return instant.truncatedTo(java.time.temporal.ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
     }
 
-    private static IOException failed(KubernetesClientException e) {
+    private static IOException toIoException(KubernetesClientException e) {
         ApiFailure failure = new ApiFailure(e);
         String hint = failure.refused()
                 ? "; apply the Role ensembled-lease of k8s/components/high-availability in the namespace of the daemon"

@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
 public final class Budgets {
     private Budgets() {}
 
-    public static List<Budget> of(ObjectNames names, EnsembleObjects live) {
-        return live.budgets().stream()
-                .map(budget -> budget(names, budget, live.pods()))
+    public static List<Budget> of(ObjectNames names, EnsembleObjects liveObjects) {
+        return liveObjects.budgets().stream()
+                .map(budget -> toBudget(names, budget, liveObjects.pods()))
                 .filter(budget -> !budget.members().isEmpty())
                 .toList();
     }
 
-    private static Budget budget(ObjectNames names, PodDisruptionBudget budget, List<Pod> pods) {
+    private static Budget toBudget(ObjectNames names, PodDisruptionBudget budget, List<Pod> pods) {
         Set<Integer> members = pods.stream()
                 .filter(pod -> Selectors.select(
                         budget.getSpec().getSelector(), pod.getMetadata().getLabels()))
@@ -33,14 +33,17 @@ public final class Budgets {
                 .boxed()
                 .collect(Collectors.toSet());
         PodDisruptionBudgetStatus status = budget.getStatus();
-        boolean current = status != null
+        boolean isStatusCurrent = status != null
                 && Objects.equals(
                         status.getObservedGeneration(), budget.getMetadata().getGeneration());
-        int allowed = status == null || status.getDisruptionsAllowed() == null ? 0 : status.getDisruptionsAllowed();
-        Optional<Integer> own = Optional.ofNullable(budget.getSpec().getMaxUnavailable())
+        int allowedDisruptions =
+                status == null || status.getDisruptionsAllowed() == null ? 0 : status.getDisruptionsAllowed();
+        Optional<Integer> managedMaxUnavailable = Optional.ofNullable(
+                        budget.getSpec().getMaxUnavailable())
                 .filter(value ->
                         names.isOurs(budget) && budget.getMetadata().getName().equals(names.budget()))
                 .map(IntOrString::getIntVal);
-        return new Budget(budget.getMetadata().getName(), members, allowed, current, own);
+        return new Budget(
+                budget.getMetadata().getName(), members, allowedDisruptions, isStatusCurrent, managedMaxUnavailable);
     }
 }

@@ -21,10 +21,10 @@ import java.util.function.Supplier;
  */
 public record ClientPorts(Map<Integer, Pod> pods, int plainPort, Supplier<Optional<TlsAccess>> tls) {
     /** Returns the ports of the existing pods. */
-    public static ClientPorts of(ObjectNames names, EnsembleObjects live, Supplier<Optional<TlsAccess>> tls) {
+    public static ClientPorts of(ObjectNames names, EnsembleObjects liveObjects, Supplier<Optional<TlsAccess>> tls) {
         Map<Integer, Pod> pods = new TreeMap<>();
-        live.pods()
-                .forEach(pod -> names.member(pod.getMetadata().getName()).ifPresent(member -> pods.put(member, pod)));
+        liveObjects.pods().forEach(pod -> names.member(pod.getMetadata().getName())
+                .ifPresent(member -> pods.put(member, pod)));
         return new ClientPorts(pods, names.ports().client(), tls);
     }
 
@@ -34,10 +34,10 @@ public record ClientPorts(Map<Integer, Pod> pods, int plainPort, Supplier<Option
     }
 
     /** Returns the TLS addresses of the servers that have an IP address and a TLS port. */
-    Map<Integer, HostPort> secure() {
-        Map<Integer, HostPort> secure = addresses(ClientPorts::securePort, tls);
-        secure.values().removeIf(address -> address.tls().isEmpty());
-        return secure;
+    Map<Integer, HostPort> tlsAddresses() {
+        Map<Integer, HostPort> secureAddresses = addresses(ClientPorts::securePort, tls);
+        secureAddresses.values().removeIf(address -> address.tls().isEmpty());
+        return secureAddresses;
     }
 
     private Map<Integer, HostPort> addresses(

@@ -40,7 +40,10 @@ final class ClusterNodes {
             "karpenter.sh/disrupted",
             "karpenter.sh/disruption");
 
-    /** A node that stays cordoned for longer counts as parked, and must not block rebalancing forever. */
+    /**
+     * A node that stays cordoned for longer than this no longer counts as draining, so that it does not block
+     * rebalancing forever.
+     */
     private static final Duration MAX_DRAIN_DURATION = Duration.ofHours(1);
 
     /**
@@ -49,33 +52,33 @@ final class ClusterNodes {
      */
     private static final Pattern NODE_NAME_KEY = Pattern.compile("(.*/)?(hostname|node|nodename|nodeid)");
 
-    private final Instant listed;
+    private final Instant listedAt;
     private final Map<String, Entry> nodes;
 
     /**
      * Nodes that have disappeared since an earlier snapshot. Each counts as drained at the time it was first missing.
      */
-    private final List<Entry> removed;
+    private final List<Entry> removedNodes;
 
-    private final Map<List<Object>, List<Topology.Node>> suitable = new ConcurrentHashMap<>();
-    private final Map<List<NodeSelector>, Set<String>> reachable = new ConcurrentHashMap<>();
+    private final Map<List<Object>, List<Topology.Node>> suitableNodesCache = new ConcurrentHashMap<>();
+    private final Map<List<NodeSelector>, Set<String>> reachableNodesCache = new ConcurrentHashMap<>();
 
     /**
      * The retained fields of a node.
      *
      * @param taints the taints that reserve the node for other pods, without those that only reflect its current state
-     * @param drainBegan empty unless the node is cordoned or has a drain taint
+     * @param drainBegan when the drain started; empty unless the node is cordoned or has a drain taint
      */
     record Entry(Topology.Node node, Map<String, String> labels, List<Taint> taints, Optional<Instant> drainBegan) {}
 
     /** Creates a snapshot, which is empty if the nodes cannot be read. */
-    ClusterNodes(Instant listed, List<Entry> entries) {
-        this(listed, entries, List.of());
+    ClusterNodes(Instant listedAt, List<Entry> entries) {
+        this(listedAt, entries, List.of());
     }
 
-    private ClusterNodes(Instant listed, List<Entry> entries, List<Entry> removed) {
-        this.removed = removed;
-        this.listed = listed;
+    private ClusterNodes(Instant listedAt, List<Entry> entries, List<Entry> removedNodes) {
+        this.removedNodes = removedNodes;
+        this.listedAt = listedAt;
         this.nodes = new TreeMap<>();
         entries.forEach(entry -> nodes.put(entry.node().name(), entry));
     }
@@ -84,23 +87,25 @@ final class ClusterNodes {
      * Returns the next snapshot. It remembers removed nodes, because a surge upgrade may drain and delete a node
      * between two snapshots.
      */
-    ClusterNodes followedBy(List<Entry> entries, Instant now) {
-        Set<String> present = entries.stream().map(entry -> entry.node().name()).collect(Collectors.toSet());
-        Stream<Entry> missed = nodes.values().stream()
-                .filter(entry -> !present.contains(entry.node().name()))
+    ClusterNodes nextSnapshot(List<Entry> entries, Instant now) {
+        Set<String> currentNames =
+                entries.stream().map(entry -> entry.node().name()).collect(Collectors.toSet());
+        Stream<Entry> newlyRemoved = nodes.values().stream()
+                .filter(entry -> !currentNames.contains(entry.node().name()))
                 .map(entry -> new Entry(
                         new Topology.Node(entry.node().name(), entry.node().zone(), false, Optional.of(now)),
                         entry.labels(),
                         entry.taints(),
                         Optional.empty()));
-        Stream<Entry> earlier = removed.stream()
+        Stream<Entry> previouslyRemoved = removedNodes.stream()
                 .filter(entry ->
                         now.isBefore(entry.node().drained().orElseThrow().plus(MAX_DRAIN_DURATION)));
-        return new ClusterNodes(now, entries, Stream.concat(earlier, missed).toList());
+        return new ClusterNodes(
+                now, entries, Stream.concat(previouslyRemoved, newlyRemoved).toList());
     }
 
     /** Returns a node's entry for the next snapshot. */
-    Entry next(Node node, Instant now) {
+    Entry createEntry(Node node, Instant now) {
         String name = node.getMetadata().getName();
         List<Taint> taints = node.getSpec().getTaints().stream()
                 .filter(taint -> !"PreferNoSchedule".equals(taint.getEffect()))
@@ -109,10 +114,11 @@ final class ClusterNodes {
                 .filter(taint -> DRAIN_TAINTS.contains(taint.getKey()))
                 .toList();
         boolean cordoned = Boolean.TRUE.equals(node.getSpec().getUnschedulable());
-        Optional<Instant> drainBegan =
-                cordoned || !drainTaints.isEmpty() ? Optional.of(drainBegan(name, drainTaints, now)) : Optional.empty();
+        Optional<Instant> drainBegan = cordoned || !drainTaints.isEmpty()
+                ? Optional.of(drainStartTime(name, drainTaints, now))
+                : Optional.empty();
         boolean draining = drainBegan
-                .filter(began -> now.isBefore(began.plus(MAX_DRAIN_DURATION)))
+                .filter(startTime -> now.isBefore(startTime.plus(MAX_DRAIN_DURATION)))
                 .isPresent();
         boolean ready = Objects.requireNonNullElseGet(node.getStatus(), NodeStatus::new).getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready")
@@ -130,7 +136,7 @@ final class ClusterNodes {
     }
 
     /** Karpenter's taint has no timestamp, so its drain is dated from the first snapshot that shows it. */
-    private Instant drainBegan(String node, List<Taint> taints, Instant now) {
+    private Instant drainStartTime(String node, List<Taint> taints, Instant now) {
         Instant firstSeen =
                 Optional.ofNullable(nodes.get(node)).flatMap(Entry::drainBegan).orElse(now);
         return taints.stream()
@@ -146,12 +152,12 @@ final class ClusterNodes {
     }
 
     /** Returns the same nodes with a new timestamp, for use after a failed list. */
-    ClusterNodes keptAt(Instant now) {
-        return new ClusterNodes(now, List.copyOf(nodes.values()), removed);
+    ClusterNodes withTimestamp(Instant now) {
+        return new ClusterNodes(now, List.copyOf(nodes.values()), removedNodes);
     }
 
-    Instant listed() {
-        return listed;
+    Instant listedAt() {
+        return listedAt;
     }
 
     int size() {
@@ -163,25 +169,25 @@ final class ClusterNodes {
     }
 
     /** Returns the nodes that a pod selects and tolerates, whether or not they are schedulable right now. */
-    List<Topology.Node> suitableFor(PodSpec pod) {
-        return suitable.computeIfAbsent(
-                List.of(pod.getNodeSelector(), affinityOf(pod), pod.getTolerations()),
-                key -> usableBy(pod, nodes.values()));
+    List<Topology.Node> findSuitableNodes(PodSpec pod) {
+        return suitableNodesCache.computeIfAbsent(
+                List.of(pod.getNodeSelector(), requiredAffinity(pod), pod.getTolerations()),
+                key -> filterUsableNodes(pod, nodes.values()));
     }
 
     /** Returns the nodes that were suitable for a pod, and were deleted within the last hour. */
-    List<Topology.Node> removedFor(PodSpec pod) {
-        return usableBy(pod, removed);
+    List<Topology.Node> findRemovedNodes(PodSpec pod) {
+        return filterUsableNodes(pod, removedNodes);
     }
 
-    private static Optional<NodeSelector> affinityOf(PodSpec pod) {
+    private static Optional<NodeSelector> requiredAffinity(PodSpec pod) {
         return Optional.ofNullable(pod.getAffinity())
                 .map(Affinity::getNodeAffinity)
                 .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution);
     }
 
-    private static List<Topology.Node> usableBy(PodSpec pod, Collection<Entry> entries) {
-        Optional<NodeSelector> affinity = affinityOf(pod);
+    private static List<Topology.Node> filterUsableNodes(PodSpec pod, Collection<Entry> entries) {
+        Optional<NodeSelector> affinity = requiredAffinity(pod);
         return List.copyOf(entries.stream()
                 .filter(node -> node.labels()
                         .entrySet()
@@ -194,27 +200,27 @@ final class ClusterNodes {
     }
 
     /** Returns the names of the nodes that can use volumes with all of these node affinities. */
-    Set<String> reachableWith(List<NodeSelector> affinities) {
-        return reachable.computeIfAbsent(affinities, key -> nodes.values().stream()
+    Set<String> findReachableNodes(List<NodeSelector> affinities) {
+        return reachableNodesCache.computeIfAbsent(affinities, key -> nodes.values().stream()
                 .filter(node -> affinities.stream().allMatch(affinity -> selects(affinity, node)))
                 .map(node -> node.node().name())
                 .collect(Collectors.toUnmodifiableSet()));
     }
 
     /**
-     * Returns the node to which this affinity binds a volume, if that node does not exist. A zone without nodes does
-     * not count: its volumes are intact, and an autoscaler may add a node. Neither does a node that its storage driver
-     * has not labeled yet.
+     * Returns the node to which this affinity binds a volume, if that node does not exist. A zone without nodes is not
+     * reported, because its volumes are intact and an autoscaler may add a node. A node that its storage driver has not
+     * labeled yet is not reported either.
      */
-    Optional<String> missingNodeOf(NodeSelector affinity) {
-        return nodeOf(affinity)
+    Optional<String> findMissingNode(NodeSelector affinity) {
+        return findBoundNode(affinity)
                 .filter(name -> !nodes.isEmpty() && !nodes.containsKey(name))
                 .filter(name ->
                         nodes.values().stream().noneMatch(node -> node.labels().containsValue(name)));
     }
 
     /** Returns the one node to which this affinity binds a volume; empty if the volume can move. */
-    static Optional<String> nodeOf(NodeSelector affinity) {
+    static Optional<String> findBoundNode(NodeSelector affinity) {
         if (affinity.getNodeSelectorTerms().size() != 1) {
             return Optional.empty();
         }
@@ -266,13 +272,15 @@ final class ClusterNodes {
     }
 
     private static boolean tolerates(Toleration toleration, Taint taint) {
-        return (text(toleration.getEffect()).isEmpty() || toleration.getEffect().equals(taint.getEffect()))
-                && (text(toleration.getKey()).isEmpty() || toleration.getKey().equals(taint.getKey()))
+        return (nullToEmpty(toleration.getEffect()).isEmpty()
+                        || toleration.getEffect().equals(taint.getEffect()))
+                && (nullToEmpty(toleration.getKey()).isEmpty()
+                        || toleration.getKey().equals(taint.getKey()))
                 && ("Exists".equals(toleration.getOperator())
-                        || text(toleration.getValue()).equals(text(taint.getValue())));
+                        || nullToEmpty(toleration.getValue()).equals(nullToEmpty(taint.getValue())));
     }
 
-    private static String text(String text) {
+    private static String nullToEmpty(String text) {
         return Objects.requireNonNullElse(text, "");
     }
 }

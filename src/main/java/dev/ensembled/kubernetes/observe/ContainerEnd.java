@@ -16,7 +16,7 @@ record ContainerEnd(ContainerStateTerminated state) {
     /** Our own reason for a container that exited because the JVM heap was full. */
     static final String HEAP_FULL = "OutOfMemory";
 
-    private static final int HIGHEST_OWN_EXIT_CODE = 128;
+    private static final int MAX_NON_SIGNAL_EXIT_CODE = 128;
 
     /** Returns the termination that a container state describes; empty if the state is null or not terminated. */
     static Optional<ContainerEnd> of(ContainerState state) {
@@ -24,9 +24,10 @@ record ContainerEnd(ContainerStateTerminated state) {
     }
 
     /**
-     * Returns which kind of memory ran out, according to the kubelet or the termination message; empty if neither did.
+     * Returns which kind of memory ran out, according to the kubelet or the termination message; empty if the container
+     * did not run out of memory.
      */
-    Optional<String> shortage() {
+    Optional<String> outOfMemoryReason() {
         if (MEMORY_LIMIT.equals(state.getReason())) {
             return Optional.of(MEMORY_LIMIT);
         }
@@ -38,17 +39,18 @@ record ContainerEnd(ContainerStateTerminated state) {
      * server could not load as corrupt, but a record that merely exceeds the server's size limit is intact.
      */
     Disk disk() {
-        Disk reported = Disk.ofExitCode(Objects.requireNonNullElse(state.getExitCode(), 0));
-        return reported == Disk.CORRUPT
+        Disk reportedState = Disk.ofExitCode(Objects.requireNonNullElse(state.getExitCode(), 0));
+        return reportedState == Disk.CORRUPT
                         && Cause.RECORD_TOO_LARGE.find(message()).isPresent()
                 ? Disk.FINE
-                : reported;
+                : reportedState;
     }
 
     String describe() {
         String code = "exit code " + state.getExitCode();
-        String quoted = wasKilled() || ErrorLines.areMixedWithRoutine(message()) ? ErrorLines.of(message()) : message();
-        return quoted.isBlank() ? code : code + ": " + quoted.strip();
+        String details =
+                wasKilled() || ErrorLines.areMixedWithRoutine(message()) ? ErrorLines.of(message()) : message();
+        return details.isBlank() ? code : code + ": " + details.strip();
     }
 
     /**
@@ -56,7 +58,7 @@ record ContainerEnd(ContainerStateTerminated state) {
      * log.
      */
     private boolean wasKilled() {
-        return Objects.requireNonNullElse(state.getExitCode(), 0) > HIGHEST_OWN_EXIT_CODE;
+        return Objects.requireNonNullElse(state.getExitCode(), 0) > MAX_NON_SIGNAL_EXIT_CODE;
     }
 
     String message() {

@@ -21,7 +21,7 @@ public final class DriftConflict {
     private static final Duration MAX_PAUSE = Duration.ofHours(4);
 
     private final Clock clock;
-    private final Map<String, Repairs> objects = new HashMap<>();
+    private final Map<String, Repairs> repairsByObject = new HashMap<>();
 
     public DriftConflict(Clock clock) {
         this.clock = clock;
@@ -45,29 +45,29 @@ public final class DriftConflict {
     /** Records that an object was repaired. */
     public synchronized void repaired(String object) {
         Instant now = clock.instant();
-        objects.values().removeIf(other -> other.isExpired(now));
-        Repairs repairs = objects.computeIfAbsent(object, key -> new Repairs());
-        boolean onTrial = !repairs.pause.isZero() && now.isBefore(repairs.until.plus(repairs.pause));
-        if (!onTrial) {
+        repairsByObject.values().removeIf(entry -> entry.isExpired(now));
+        Repairs repairs = repairsByObject.computeIfAbsent(object, key -> new Repairs());
+        boolean recentlyPaused = !repairs.pause.isZero() && now.isBefore(repairs.until.plus(repairs.pause));
+        if (!recentlyPaused) {
             repairs.pause = Duration.ZERO;
         }
         repairs.times.addLast(now);
         repairs.times.removeIf(repair -> repair.isBefore(now.minus(WINDOW)));
-        // The first repair after a pause is a trial, and a second repair shows that the trial failed.
-        if (repairs.times.size() >= (onTrial ? 2 : REPAIRS)) {
+        // After a pause, one repair is allowed. A second repair shows that the conflict persists.
+        if (repairs.times.size() >= (recentlyPaused ? 2 : REPAIRS)) {
             repairs.pause = repairs.pause.isZero() ? WINDOW : min(repairs.pause.multipliedBy(2), MAX_PAUSE);
             repairs.until = now.plus(repairs.pause);
             repairs.times.clear();
         }
     }
 
-    /** Whether an object must be left alone for now. */
+    /** Whether repairs to an object are currently paused. */
     synchronized boolean isInConflict(String object) {
-        Repairs repairs = objects.get(object);
+        Repairs repairs = repairsByObject.get(object);
         return repairs != null && clock.instant().isBefore(repairs.until);
     }
 
-    private static Duration min(Duration first, Duration other) {
-        return first.compareTo(other) < 0 ? first : other;
+    private static Duration min(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
     }
 }

@@ -25,39 +25,41 @@ import java.util.TreeMap;
 /** Converts pods to server instances. */
 final class Instances {
 
-    /** The only field that determines a pod's server and can be changed while the pod runs. */
-    private static final Difference IMAGE = serverField("image");
+    /** The only field of the server container that can be changed while the pod is running. */
+    private static final Difference IMAGE_FIELD = serverField("image");
 
     /** A container's name is immutable, so the manager that owns this field is the one that created the pod. */
-    private static final Difference NAME = serverField("name");
+    private static final Difference NAME_FIELD = serverField("name");
 
     private Instances() {}
 
     static Instance of(Pod pod, PodPhase phase) {
-        Instant created = Instant.parse(pod.getMetadata().getCreationTimestamp());
-        Optional<PodCondition> ready = PodPhase.readiness(pod);
+        Instant creationTime = Instant.parse(pod.getMetadata().getCreationTimestamp());
+        Optional<PodCondition> readyCondition = PodPhase.readiness(pod);
         Map<String, String> aspects = new TreeMap<>(Aspects.of(pod.getMetadata().getAnnotations()));
-        Optional<String> edited = editedImage(pod, aspects);
-        edited.ifPresent(digest -> aspects.put("image", digest));
+        Optional<String> editedDigest = editedImageDigest(pod, aspects);
+        editedDigest.ifPresent(digest -> aspects.put("image", digest));
         String revision =
                 Objects.requireNonNullElse(pod.getMetadata().getLabels().get(StatefulSetPods.REVISION_LABEL), "");
-        return Instance.builder(pod.getMetadata().getName(), pod.getMetadata().getUid(), created)
+        return Instance.builder(pod.getMetadata().getName(), pod.getMetadata().getUid(), creationTime)
                 .version(pod.getMetadata().getResourceVersion())
-                .revision(edited.isPresent() ? revision + "+edited" : revision, aspects)
-                .image(server(pod).map(Container::getImage))
+                .revision(editedDigest.isPresent() ? revision + "+edited" : revision, aspects)
+                .image(serverContainer(pod).map(Container::getImage))
                 .heapOf(jvmFlags(pod))
                 .phase(phase.phase())
                 .problem(phase.problem())
                 .reason(phase.reason())
                 .message(phase.message())
                 .ready(
-                        ready.filter(condition -> condition.getStatus().equals("True"))
+                        readyCondition
+                                .filter(condition -> condition.getStatus().equals("True"))
                                 .isPresent(),
                         // This timestamp comes from the node's clock, which may be behind the API server's.
-                        ready.map(PodCondition::getLastTransitionTime)
+                        readyCondition
+                                .map(PodCondition::getLastTransitionTime)
                                 .map(Instant::parse)
-                                .filter(changed -> changed.isAfter(created))
-                                .orElse(created))
+                                .filter(transitionTime -> transitionTime.isAfter(creationTime))
+                                .orElse(creationTime))
                 .location(Optional.ofNullable(pod.getSpec().getNodeName()))
                 // Kubernetes 1.35 and later copies this label from the node, which the daemon may lack permission to
                 // read.
@@ -71,7 +73,7 @@ final class Instances {
     }
 
     /** In a previous owner's pods, the server container may have a different name. */
-    private static Optional<Container> server(Pod pod) {
+    private static Optional<Container> serverContainer(Pod pod) {
         List<Container> containers = pod.getSpec().getContainers();
         return containers.stream()
                 .filter(container -> container.getName().equals(PodPhase.SERVER))
@@ -80,7 +82,7 @@ final class Instances {
     }
 
     private static String jvmFlags(Pod pod) {
-        return server(pod).stream()
+        return serverContainer(pod).stream()
                 .flatMap(container -> container.getEnv().stream())
                 .filter(variable -> variable.getName().equals(ServerMemory.FLAGS) && variable.getValue() != null)
                 .map(EnvVar::getValue)
@@ -93,7 +95,7 @@ final class Instances {
      * creation does not count, and neither does an image without a recorded manager: a pod that was replaced needlessly
      * would be replaced again and again.
      */
-    private static Optional<String> editedImage(Pod pod, Map<String, String> aspects) {
+    private static Optional<String> editedImageDigest(Pod pod, Map<String, String> aspects) {
         Optional<String> digest = pod.getSpec().getContainers().stream()
                 .filter(container -> container.getName().equals(PodPhase.SERVER))
                 .map(Container::getImage)
@@ -102,10 +104,11 @@ final class Instances {
         if (digest.isEmpty() || digest.get().equals(aspects.get("image"))) {
             return Optional.empty();
         }
-        JsonNode live = CanonicalJson.tree(pod);
-        boolean edited = FieldOwner.of(IMAGE, live, RecentWrites.FIELD_MANAGER).isPresent()
-                && !FieldOwner.isOwnedByCreator(IMAGE, NAME, live);
-        return edited ? digest : Optional.empty();
+        JsonNode podTree = CanonicalJson.tree(pod);
+        boolean isEdited =
+                FieldOwner.of(IMAGE_FIELD, podTree, RecentWrites.FIELD_MANAGER).isPresent()
+                        && !FieldOwner.isOwnedByCreator(IMAGE_FIELD, NAME_FIELD, podTree);
+        return isEdited ? digest : Optional.empty();
     }
 
     private static Difference serverField(String field) {

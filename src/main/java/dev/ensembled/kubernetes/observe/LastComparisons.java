@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  * time, and rendering and comparing manifests costs more than the rest of a cycle. Thread-safe.
  */
 public final class LastComparisons {
-    private final PerEnsemble<Comparison> last;
+    private final PerEnsemble<Comparison> comparisons;
 
     public LastComparisons(InMemoryState state) {
-        this.last = state.perEnsemble();
+        this.comparisons = state.perEnsemble();
     }
 
     /**
@@ -61,19 +61,21 @@ public final class LastComparisons {
 
     /** Returns the states of the objects. Compares them again only if the result could differ from the last one. */
     public Differences of(
-            Desired desired, Shape shape, EnsembleObjects live, Function<Manifests, Differences> comparison) {
+            Desired desired, Shape shape, EnsembleObjects liveObjects, Function<Manifests, Differences> comparison) {
         ManifestInputs inputs = new ManifestInputs(desired, shape);
-        Key key = new Key(inputs, versions(live));
-        Optional<Comparison> cached = Optional.ofNullable(last.get(desired.id()));
-        return cached.filter(previous -> previous.key().equals(key))
+        Key key = new Key(inputs, versions(liveObjects));
+        Optional<Comparison> cachedComparison = Optional.ofNullable(comparisons.get(desired.id()));
+        return cachedComparison
+                .filter(entry -> entry.key().equals(key))
                 .flatMap(Comparison::states)
                 .orElseGet(() -> {
-                    Manifests manifests = cached.flatMap(previous -> previous.manifests(inputs))
+                    Manifests manifests = cachedComparison
+                            .flatMap(entry -> entry.manifests(inputs))
                             .orElseGet(() -> Manifests.of(desired, shape));
                     Differences states = comparison.apply(manifests);
                     boolean allCurrent = states.unreleased().isEmpty()
                             && states.objects().stream().allMatch(state -> state.state() == State.CURRENT);
-                    last.put(
+                    comparisons.put(
                             desired.id(),
                             new Comparison(
                                     key,
@@ -83,8 +85,8 @@ public final class LastComparisons {
                 });
     }
 
-    private static Set<String> versions(EnsembleObjects live) {
-        return Stream.concat(live.all(), live.claims().stream())
+    private static Set<String> versions(EnsembleObjects liveObjects) {
+        return Stream.concat(liveObjects.all(), liveObjects.claims().stream())
                 .map(HasMetadata::getMetadata)
                 .map(metadata -> metadata.getUid() + "/" + metadata.getResourceVersion())
                 .collect(Collectors.toSet());

@@ -41,118 +41,127 @@ public record Members(
     /**
      * Returns the members.
      *
-     * @param unresolved the server names that DNS does not resolve
+     * @param unresolvedNames the server names that DNS does not resolve
      * @param tls supplies the credentials for TLS connections to the servers; empty if they have no certificate for
      *     clients
      */
     public List<Member> of(
             Desired desired,
             ObjectNames names,
-            EnsembleObjects live,
+            EnsembleObjects liveObjects,
             EnsembleStatus status,
-            Set<String> unresolved,
+            Set<String> unresolvedNames,
             Supplier<Optional<TlsAccess>> tls) {
-        ClientPorts ports = ClientPorts.of(names, live, tls);
+        ClientPorts ports = ClientPorts.of(names, liveObjects, tls);
         Map<Integer, Pod> pods = ports.pods();
         ServerAnswers responses = ServerAnswers.of(ports, desired.spec().tls().requiredForClients(), servers);
         Map<Integer, HostPort> addresses = responses.addresses();
-        Map<Integer, Server> answers = responses.servers();
+        Map<Integer, Server> serverStates = responses.servers();
 
         Set<Integer> ids = new TreeSet<>(pods.keySet());
         desired.members().stream().map(MemberSlot::id).forEach(ids::add);
-        ids.addAll(committed(answers.values(), status));
+        ids.addAll(committedIds(serverStates.values(), status));
         return ids.stream()
                 .map(id -> pods.containsKey(id)
-                        ? member(
+                        ? observeMember(
                                 id,
                                 pods.get(id),
                                 Optional.ofNullable(addresses.get(id)),
-                                answers,
-                                live.claims(),
+                                serverStates,
+                                liveObjects.claims(),
                                 status,
-                                Optional.of(names.host(id)).filter(unresolved::contains))
-                        : missing(id, names, live, status))
+                                Optional.of(names.host(id)).filter(unresolvedNames::contains))
+                        : missingMember(id, names, liveObjects, status))
                 .toList();
     }
 
     /**
-     * Returns the ids in the newest committed configuration that a server reports, or else in the last one observed.
+     * Returns the ids in the newest committed configuration that a server reports. Falls back to the last observed
+     * configuration.
      */
-    private static Set<Integer> committed(Collection<Server> answers, EnsembleStatus status) {
-        Set<Integer> lastSeen = new TreeSet<>(status.voters());
-        lastSeen.addAll(status.observers());
-        return Membership.newest(answers.stream()).map(Membership::ids).orElse(lastSeen);
+    private static Set<Integer> committedIds(Collection<Server> serverStates, EnsembleStatus status) {
+        Set<Integer> lastObservedIds = new TreeSet<>(status.voters());
+        lastObservedIds.addAll(status.observers());
+        return Membership.newest(serverStates.stream()).map(Membership::ids).orElse(lastObservedIds);
     }
 
-    private Member member(
+    private Member observeMember(
             int id,
             Pod pod,
             Optional<HostPort> address,
-            Map<Integer, Server> answers,
+            Map<Integer, Server> serverStates,
             List<PersistentVolumeClaim> claims,
             EnsembleStatus status,
             Optional<String> unresolvedName) {
-        Server silent = new Server.Unknown("no response");
-        Server server =
-                address.isPresent() ? answers.getOrDefault(id, silent) : new Server.Down("pod has no IP address");
-        Instance instance = instance(pod, server, claims, status).toBuilder()
+        Server noResponse = new Server.Unknown("no response");
+        Server server = address.isPresent()
+                ? serverStates.getOrDefault(id, noResponse)
+                : new Server.Down("pod has no IP address");
+        Instance instance = observeInstance(pod, server, claims, status).toBuilder()
                 .unresolvedName(unresolvedName)
                 .build();
-        boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();
-        return new Member(id, Optional.of(instance), server, address.map(reached -> reached.withUsers(users)));
+        boolean hasUsers = SaslUsers.fingerprint(instance.aspects()).isPresent();
+        return new Member(id, Optional.of(instance), server, address.map(hostPort -> hostPort.withUsers(hasUsers)));
     }
 
-    private Member missing(int id, ObjectNames names, EnsembleObjects live, EnsembleStatus status) {
+    private Member missingMember(int id, ObjectNames names, EnsembleObjects liveObjects, EnsembleStatus status) {
         // Nothing in the cluster shows how long a pod has been missing, so the ensemble's status records it.
         String reason = status.missingSince(id)
-                .flatMap(since -> events.release(names, names.pod(id), since)
-                        .or(() -> live.statefulSet().flatMap(set -> whyNotCreated(names.pod(id), set, live, since))))
+                .flatMap(missingSince -> events.describeReleasedPod(names, names.pod(id), missingSince)
+                        .or(() -> liveObjects
+                                .statefulSet()
+                                .flatMap(statefulSet ->
+                                        explainMissingPod(names.pod(id), statefulSet, liveObjects, missingSince))))
                 .orElse("pod does not exist");
         return new Member(id, Optional.empty(), new Server.Down(reason), Optional.empty());
     }
 
-    private Optional<String> whyNotCreated(String pod, StatefulSet set, EnsembleObjects live, Instant since) {
-        return IncompletePods.terminatingClaim(pod, set, live)
+    private Optional<String> explainMissingPod(
+            String pod, StatefulSet statefulSet, EnsembleObjects liveObjects, Instant missingSince) {
+        return IncompletePods.findTerminatingClaim(pod, statefulSet, liveObjects)
                 .map(claim -> "its PVC " + claim.getMetadata().getName() + " is still being deleted (finalizers: "
                         + String.join(", ", claim.getFinalizers()) + ")")
-                .or(() -> events.refusal(set, pod, since));
+                .or(() -> events.describeCreationFailure(statefulSet, pod, missingSince));
     }
 
-    private Instance instance(Pod pod, Server server, List<PersistentVolumeClaim> claims, EnsembleStatus status) {
-        List<PersistentVolumeClaim> used =
-                claims.stream().filter(claim -> uses(pod, claim)).toList();
-        Set<String> volumes = used.stream()
+    private Instance observeInstance(
+            Pod pod, Server server, List<PersistentVolumeClaim> claims, EnsembleStatus status) {
+        List<PersistentVolumeClaim> podClaims =
+                claims.stream().filter(claim -> usesClaim(pod, claim)).toList();
+        Set<String> volumes = podClaims.stream()
                 .flatMap(claim -> Stream.ofNullable(claim.getSpec().getVolumeName()))
                 .collect(Collectors.toSet());
-        PodPhase podPhase = events.explained(pod, PodPhase.of(pod, clock.instant()));
+        PodPhase podPhase = events.addReason(pod, PodPhase.of(pod, clock.instant()));
         PodPhase phase = podPhase.problem() == Problem.UNSCHEDULABLE
-                ? used.stream()
+                ? podClaims.stream()
                         .filter(Volumes::isEmpty)
                         .findFirst()
-                        .map(claim -> events.explained(podPhase, claim))
+                        .map(claim -> events.addReason(podPhase, claim))
                         .orElse(podPhase)
-                : events.explained(pod, podPhase, volumes);
+                : events.addReason(pod, podPhase, volumes);
         boolean lacksData = PodPhase.isFailedMount(volumes, phase.reason(), phase.message());
         Instance.Builder instance =
                 Instances.of(pod, phase).toBuilder().problem(lacksData ? Problem.DATA_VOLUME : phase.problem());
         if (phase.problem() == Problem.NONE && log.isUnresponsive(pod, phase, server)) {
             instance.unresponsive(new PodCommands(pod).delete());
         }
-        return instance.moved(log.moved(pod, phase, server))
+        return instance.moved(log.transferredBytes(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
-                .diskReport(log.diskReport(pod, phase, server, suspectsDisk(status), mayBeFilling(server, used)))
+                .diskReport(log.diskReport(
+                        pod, phase, server, hasDiskSymptoms(status), isPossiblyFilling(server, podClaims)))
                 .build();
     }
 
-    private static boolean suspectsDisk(EnsembleStatus status) {
+    private static boolean hasDiskSymptoms(EnsembleStatus status) {
         return Stream.of(VitalSign.VOLUME, VitalSign.DISK, VitalSign.BACKLOG, VitalSign.ELECTIONS)
                 .anyMatch(sign -> status.isTrue(sign.condition()));
     }
 
     /**
-     * Only a hint: the size of a transaction log includes preallocated space, and a volume may be larger than its PVC.
+     * Whether a volume may be filling up. This is only an estimate: the size of a transaction log includes preallocated
+     * space, and a volume may be larger than its PVC.
      */
-    private static boolean mayBeFilling(Server server, List<PersistentVolumeClaim> claims) {
+    private static boolean isPossiblyFilling(Server server, List<PersistentVolumeClaim> claims) {
         long fileBytes =
                 server.serving().map(serving -> serving.load().fileBytes()).orElse(0L);
         return claims.stream()
@@ -160,10 +169,11 @@ public record Members(
                 .anyMatch(capacity -> capacity > 0 && fileBytes > capacity / 2);
     }
 
-    private static boolean uses(Pod pod, PersistentVolumeClaim claim) {
+    private static boolean usesClaim(Pod pod, PersistentVolumeClaim claim) {
         return pod.getSpec().getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(Objects::nonNull)
-                .anyMatch(used -> used.getClaimName().equals(claim.getMetadata().getName()));
+                .anyMatch(source ->
+                        source.getClaimName().equals(claim.getMetadata().getName()));
     }
 }

@@ -35,28 +35,31 @@ public final class ObjectShapes {
      * Returns a shape that preserves the existing StatefulSet: it has at least as many replicas, and the same claim
      * templates, which are immutable.
      */
-    public static Shape of(Desired desired, Workload servers, int desiredReplicas, String credentials) {
-        Optional<StatefulSet> set = servers.set();
+    public static Shape of(Desired desired, Workload workload, int desiredReplicas, String credentials) {
+        Optional<StatefulSet> statefulSet = workload.set();
         return new Shape(
-                Math.max(desiredReplicas, set.map(ObjectShapes::replicas).orElse(0)),
-                set.map(found -> differingTemplates(desired, found, servers.claims()))
+                Math.max(
+                        desiredReplicas, statefulSet.map(ObjectShapes::replicas).orElse(0)),
+                statefulSet
+                        .map(liveSet -> differingTemplates(desired, liveSet, workload.claims()))
                         .orElse(Map.of()),
                 credentials,
-                set.map(found -> log(desired, found))
-                        .orElseGet(() -> logWithoutSet(desired, servers, desiredReplicas)));
+                statefulSet
+                        .map(liveSet -> logLocation(desired, liveSet))
+                        .orElseGet(() -> logLocationWithoutStatefulSet(desired, workload, desiredReplicas)));
     }
 
     private static boolean usesLogVolume(ObjectNames names, Pod pod) {
-        return log(names, pod) == LogVolume.OWN;
+        return logLocation(names, pod) == LogVolume.OWN;
     }
 
-    private static LogVolume log(ObjectNames names, Pod pod) {
-        boolean mounts = pod.getSpec().getVolumes().stream()
+    private static LogVolume logLocation(ObjectNames names, Pod pod) {
+        boolean mountsLogVolume = pod.getSpec().getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(Objects::nonNull)
                 .flatMap(claim -> names.claim(claim.getClaimName()).stream())
                 .anyMatch(Claim::isLogVolume);
-        if (!mounts) {
+        if (!mountsLogVolume) {
             return LogVolume.SHARED;
         }
         return LogVolume.hasLeft(Aspects.of(pod.getMetadata().getAnnotations())) ? LogVolume.LEAVING : LogVolume.OWN;
@@ -66,29 +69,31 @@ public final class ObjectShapes {
      * Whether the StatefulSet can return to this pod's template. It cannot if the transaction log has moved since,
      * because a server would not find the log.
      */
-    public static boolean keepsLogOf(ObjectNames names, StatefulSet set, Pod pod) {
-        boolean moves = Stream.of(pod.getMetadata(), set.getSpec().getTemplate().getMetadata())
+    public static boolean keepsLogOf(ObjectNames names, StatefulSet statefulSet, Pod pod) {
+        boolean isLogMoving = Stream.of(
+                        pod.getMetadata(), statefulSet.getSpec().getTemplate().getMetadata())
                 .anyMatch(metadata -> LogVolume.hasLeft(Aspects.of(metadata.getAnnotations())));
-        return !moves && usesLogVolume(names, pod) == hasLogTemplate(names, set);
+        return !isLogMoving && usesLogVolume(names, pod) == hasLogTemplate(names, statefulSet);
     }
 
-    private static LogVolume log(Desired desired, StatefulSet set) {
-        return LogVolume.of(desired).now(hasLogTemplate(ObjectNames.of(desired), set));
+    private static LogVolume logLocation(Desired desired, StatefulSet statefulSet) {
+        return LogVolume.of(desired).now(hasLogTemplate(ObjectNames.of(desired), statefulSet));
     }
 
     /**
-     * A missing StatefulSet was deleted either to be recreated with the desired volumes, or by a user. In the second
-     * case, servers may still have their transaction log on a volume that the spec no longer asks for.
+     * Returns the log location when the StatefulSet is missing. It was deleted either by the daemon, to recreate it
+     * with the desired volumes, or by a user. In the second case, servers may still have their transaction log on a
+     * volume that the spec no longer includes.
      */
-    private static LogVolume logWithoutSet(Desired desired, Workload servers, int desiredReplicas) {
+    private static LogVolume logLocationWithoutStatefulSet(Desired desired, Workload workload, int desiredReplicas) {
         if (desired.spec().storage().log() != null) {
             return LogVolume.OWN;
         }
         ObjectNames names = ObjectNames.of(desired);
-        List<Pod> pods = servers.pods().get();
+        List<Pod> pods = workload.pods().get();
         boolean hasLogs = pods.stream().anyMatch(pod -> usesLogVolume(names, pod))
                 || (pods.size() < desiredReplicas
-                        && servers.claims().get().stream()
+                        && workload.claims().get().stream()
                                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                                 .flatMap(
                                         claim -> names.claim(claim.getMetadata().getName()).stream())
@@ -97,81 +102,84 @@ public final class ObjectShapes {
     }
 
     /** Whether a StatefulSet has a separate claim template for the transaction log. */
-    public static boolean hasLogTemplate(ObjectNames names, StatefulSet set) {
+    public static boolean hasLogTemplate(ObjectNames names, StatefulSet statefulSet) {
         return !names.logClaim().equals(names.dataClaim())
-                && set.getSpec().getVolumeClaimTemplates().stream()
+                && statefulSet.getSpec().getVolumeClaimTemplates().stream()
                         .anyMatch(template -> name(template).equals(names.logClaim()));
     }
 
     /** Returns the quorum TLS mode for servers that start now. */
-    public static QuorumTls quorumTls(Desired desired, Workload servers) {
-        List<Peer> peers = servers.pods().get().stream()
-                .map(pod -> new Peer(mode(pod.getMetadata()), PodPhase.isReady(pod)))
+    public static QuorumTls quorumTls(Desired desired, Workload workload) {
+        List<Peer> peers = workload.pods().get().stream()
+                .map(pod -> new Peer(quorumTlsMode(pod.getMetadata()), PodPhase.isReady(pod)))
                 .toList();
         return QuorumTls.now(
-                servers.set().map(ObjectShapes::quorumTls),
+                workload.set().map(ObjectShapes::quorumTls),
                 peers,
-                servers.set().map(ObjectShapes::replicas).orElse(0),
+                workload.set().map(ObjectShapes::replicas).orElse(0),
                 QuorumTls.of(desired.spec()));
     }
 
-    private static QuorumTls quorumTls(StatefulSet set) {
-        return mode(set.getSpec().getTemplate().getMetadata());
+    private static QuorumTls quorumTls(StatefulSet statefulSet) {
+        return quorumTlsMode(statefulSet.getSpec().getTemplate().getMetadata());
     }
 
-    private static QuorumTls mode(ObjectMeta metadata) {
+    private static QuorumTls quorumTlsMode(ObjectMeta metadata) {
         return QuorumTls.of(Aspects.of(metadata.getAnnotations()));
     }
 
     /**
-     * Whether the StatefulSet has to be recreated for larger or different volumes. Dropping the log volume waits until
+     * Whether the StatefulSet has to be recreated for larger or different volumes. The log volume is dropped only when
      * no server has its transaction log on it.
      */
-    public static boolean lags(Desired desired, StatefulSet set, EnsembleObjects live) {
-        LogVolume log = log(desired, set);
+    public static boolean lags(Desired desired, StatefulSet statefulSet, EnsembleObjects liveObjects) {
+        LogVolume log = logLocation(desired, statefulSet);
         if (log == LogVolume.LEAVING) {
             ObjectNames names = ObjectNames.of(desired);
-            Stream<String> ordinals =
-                    IntStream.range(0, replicas(set)).mapToObj(ordinal -> names.pod(desired.firstId() + ordinal));
-            return Stream.concat(ordinals, live.pods().stream().map(pod -> pod.getMetadata()
+            Stream<String> expectedPods = IntStream.range(0, replicas(statefulSet))
+                    .mapToObj(ordinal -> names.pod(desired.firstId() + ordinal));
+            return Stream.concat(expectedPods, liveObjects.pods().stream().map(pod -> pod.getMetadata()
                             .getName()))
-                    .allMatch(pod -> hasLogOnDataVolume(names, pod, live));
+                    .allMatch(pod -> hasLogOnDataVolume(names, pod, liveObjects));
         }
-        boolean replaced = desired.spec().storage().replacement() == Replacement.Rolling;
-        boolean getsLog = log == LogVolume.SHARED && desired.spec().storage().log() != null;
-        return getsLog
-                || live.claims().stream().anyMatch(claim -> isObsolete(desired, set, claim))
-                || differingTemplates(desired, set, live::claims).entrySet().stream()
+        boolean replacesVolumes = desired.spec().storage().replacement() == Replacement.Rolling;
+        boolean needsLogVolume =
+                log == LogVolume.SHARED && desired.spec().storage().log() != null;
+        return needsLogVolume
+                || liveObjects.claims().stream().anyMatch(claim -> isObsolete(desired, statefulSet, claim))
+                || differingTemplates(desired, statefulSet, liveObjects::claims).entrySet().stream()
                         .filter(claim -> !claim.getValue().isForSameVolumes(desiredTemplate(desired, claim.getKey())))
-                        .anyMatch(claim -> replaced
-                                || !haveVolumes(desired, claim.getKey(), live.claims())
+                        .anyMatch(claim -> replacesVolumes
+                                || !hasBoundClaims(desired, claim.getKey(), liveObjects.claims())
                                 || claim.getValue().bytes()
                                         < desiredTemplate(desired, claim.getKey())
                                                 .bytes());
     }
 
     /**
-     * An unbound PVC has never held a log, so it counts too: a revert must not depend on a log volume that cannot be
-     * provisioned.
+     * Whether a pod's transaction log is on its data volume. This is also true if the log PVC is unbound and so has
+     * never held a log, because a revert must not depend on a volume that cannot be provisioned.
      */
-    private static boolean hasLogOnDataVolume(ObjectNames names, String pod, EnsembleObjects live) {
-        boolean neverHadVolume = live.find("PersistentVolumeClaim", names.logClaim() + "-" + pod)
+    private static boolean hasLogOnDataVolume(ObjectNames names, String pod, EnsembleObjects liveObjects) {
+        boolean neverHadVolume = liveObjects
+                .find("PersistentVolumeClaim", names.logClaim() + "-" + pod)
                 .filter(claim -> Volumes.isEmpty((PersistentVolumeClaim) claim))
                 .isPresent();
         return neverHadVolume
-                || live.find("Pod", pod)
+                || liveObjects
+                        .find("Pod", pod)
                         .map(Pod.class::cast)
-                        .filter(found -> log(names, found).hasLogOnDataVolume(PodPhase.isReady(found)))
+                        .filter(livePod -> logLocation(names, livePod).hasLogOnDataVolume(PodPhase.isReady(livePod)))
                         .isPresent();
     }
 
-    public static int replicas(StatefulSet set) {
-        return Objects.requireNonNullElse(set.getSpec().getReplicas(), 1);
+    public static int replicas(StatefulSet statefulSet) {
+        return Objects.requireNonNullElse(statefulSet.getSpec().getReplicas(), 1);
     }
 
     private static Map<String, ClaimTemplate> differingTemplates(
-            Desired desired, StatefulSet set, Supplier<List<PersistentVolumeClaim>> claims) {
-        return set.getSpec().getVolumeClaimTemplates().stream()
+            Desired desired, StatefulSet statefulSet, Supplier<List<PersistentVolumeClaim>> claims) {
+        return statefulSet.getSpec().getVolumeClaimTemplates().stream()
                 .filter(template -> !currentTemplate(template).equals(desiredTemplate(desired, name(template))))
                 .filter(template ->
                         !retainedTemplate(desired, template, claims).equals(desiredTemplate(desired, name(template))))
@@ -186,7 +194,7 @@ public final class ObjectShapes {
     }
 
     /** Whether any PVC from this template has a volume. Until one has, the template can change freely. */
-    private static boolean haveVolumes(Desired desired, String template, List<PersistentVolumeClaim> claims) {
+    private static boolean hasBoundClaims(Desired desired, String template, List<PersistentVolumeClaim> claims) {
         String prefix = template + "-" + ObjectNames.of(desired).statefulSet() + "-";
         return claims.stream()
                 .filter(claim -> claim.getMetadata().getName().startsWith(prefix))
@@ -194,20 +202,21 @@ public final class ObjectShapes {
     }
 
     /** Whether an unbound PVC from a previous claim template requests a different volume than the spec does. */
-    private static boolean isObsolete(Desired desired, StatefulSet set, PersistentVolumeClaim claim) {
+    private static boolean isObsolete(Desired desired, StatefulSet statefulSet, PersistentVolumeClaim claim) {
         return Volumes.isEmpty(claim)
-                && Volumes.origin(claim, Optional.of(set)) == Origin.FORMER
+                && Volumes.origin(claim, Optional.of(statefulSet)) == Origin.FORMER
                 && ObjectNames.of(desired)
                         .claim(claim.getMetadata().getName())
                         // Without the claim template, a log volume's PVC is a leftover that no pod waits for.
-                        .filter(place -> !place.isLogVolume() || hasLogTemplate(ObjectNames.of(desired), set))
-                        .filter(place -> differsFromSpec(desired.spec().storage(), place.isLogVolume(), claim))
+                        .filter(claimName ->
+                                !claimName.isLogVolume() || hasLogTemplate(ObjectNames.of(desired), statefulSet))
+                        .filter(claimName -> differsFromSpec(desired.spec().storage(), claimName.isLogVolume(), claim))
                         .isPresent();
     }
 
-    private static boolean differsFromSpec(StorageSpec storage, boolean forLog, PersistentVolumeClaim claim) {
-        String storageClass = storage.storageClassName(forLog);
-        return storage.bytes(forLog) != Volumes.requestedBytes(claim)
+    private static boolean differsFromSpec(StorageSpec storage, boolean isLogVolume, PersistentVolumeClaim claim) {
+        String storageClass = storage.storageClassName(isLogVolume);
+        return storage.bytes(isLogVolume) != Volumes.requestedBytes(claim)
                 || (storageClass != null && !storageClass.equals(claim.getSpec().getStorageClassName()));
     }
 
@@ -218,10 +227,10 @@ public final class ObjectShapes {
      */
     private static ClaimTemplate retainedTemplate(
             Desired desired, PersistentVolumeClaim template, Supplier<List<PersistentVolumeClaim>> claims) {
-        boolean replaced = desired.spec().storage().replacement() == Replacement.Rolling;
+        boolean replacesVolumes = desired.spec().storage().replacement() == Replacement.Rolling;
         boolean isDroppedLog = desired.spec().storage().log() == null
                 && name(template).equals(ObjectNames.of(desired).logClaim());
-        return replaced || isDroppedLog || !haveVolumes(desired, name(template), claims.get())
+        return replacesVolumes || isDroppedLog || !hasBoundClaims(desired, name(template), claims.get())
                 ? currentTemplate(template)
                 : new ClaimTemplate(
                         currentTemplate(template).bytes(),
@@ -232,8 +241,9 @@ public final class ObjectShapes {
     private static ClaimTemplate desiredTemplate(Desired desired, String template) {
         StorageSpec storage = desired.spec().storage();
         ObjectNames names = ObjectNames.of(desired);
-        boolean forLog = template.equals(names.logClaim());
-        return new ClaimTemplate(storage.bytes(forLog), storage.storageClassName(forLog), names.claimLabels());
+        boolean isLogVolume = template.equals(names.logClaim());
+        return new ClaimTemplate(
+                storage.bytes(isLogVolume), storage.storageClassName(isLogVolume), names.claimLabels());
     }
 
     private static String name(PersistentVolumeClaim template) {

@@ -66,108 +66,115 @@ public record ObjectStates(
         this(names, live, formed, lagging, false, conflict);
     }
 
-    public List<ObjectState> of(Manifests desired) {
+    public List<ObjectState> of(Manifests manifests) {
         List<ObjectState> states =
-                new ArrayList<>(desired.objects().stream().map(this::state).toList());
+                new ArrayList<>(manifests.objects().stream().map(this::state).toList());
         boolean settled = states.stream().allMatch(state -> state.state() == State.CURRENT)
                 && live.statefulSet().filter(ObjectStates::observed).isPresent();
         if (settled) {
-            surplus(desired).forEach(states::add);
+            findSurplus(manifests).forEach(states::add);
         }
-        unmarked(states).forEach(states::add);
+        findUnmarked(states).forEach(states::add);
         return states;
     }
 
     /** Whether the StatefulSet controller has observed the newest spec. */
-    public static boolean observed(StatefulSet set) {
-        return set.getStatus() != null
+    public static boolean observed(StatefulSet statefulSet) {
+        return statefulSet.getStatus() != null
                 && Objects.equals(
-                        set.getStatus().getObservedGeneration(),
-                        set.getMetadata().getGeneration());
+                        statefulSet.getStatus().getObservedGeneration(),
+                        statefulSet.getMetadata().getGeneration());
     }
 
     private ObjectState state(HasMetadata manifest) {
         String kind = manifest.getKind();
         String name = manifest.getMetadata().getName();
-        Optional<HasMetadata> found = live.find(kind, name);
-        if (found.isEmpty()) {
-            return new ObjectState(kind, name, absent(manifest), List.of(), "");
+        Optional<HasMetadata> liveObject = live.find(kind, name);
+        if (liveObject.isEmpty()) {
+            return new ObjectState(kind, name, stateOfMissingObject(manifest), List.of(), "");
         }
-        return state(manifest, found.get()).in(ObjectVersions.of(found.get()));
+        return state(manifest, liveObject.get()).in(ObjectVersions.of(liveObject.get()));
     }
 
-    private ObjectState state(HasMetadata manifest, HasMetadata found) {
+    private ObjectState state(HasMetadata manifest, HasMetadata liveObject) {
         String kind = manifest.getKind();
         String name = manifest.getMetadata().getName();
-        boolean isHeld = holding && found instanceof StatefulSet;
-        JsonNode actual = CanonicalJson.tree(found);
-        List<Difference> differences = Drift.between(CanonicalJson.tree(manifest), actual).stream()
-                .filter(difference -> !isByAdmission(kind, difference, actual))
-                .filter(difference -> !isHeld || !difference.path().endsWith(Manifests.APPLIED))
+        boolean hasReleasedTemplate = holding && liveObject instanceof StatefulSet;
+        JsonNode liveTree = CanonicalJson.tree(liveObject);
+        List<Difference> differences = Drift.between(CanonicalJson.tree(manifest), liveTree).stream()
+                .filter(difference -> !isAdmissionChange(kind, difference, liveTree))
+                .filter(difference -> !hasReleasedTemplate || !difference.path().endsWith(Manifests.APPLIED))
                 .toList();
         List<String> paths = differences.stream().map(Difference::path).toList();
         // A template that was read back has a different digest than when it was applied, so only its fields can be
         // compared.
-        boolean sameManifest = isAppliedFrom(manifest, found)
-                || (isHeld && differences.stream().allMatch(difference -> isHeldField(difference, actual)));
+        boolean sameManifest = isAppliedFrom(manifest, liveObject)
+                || (hasReleasedTemplate
+                        && differences.stream().allMatch(difference -> isDeferredChange(difference, liveTree)));
         if (!sameManifest) {
             return new ObjectState(kind, name, State.OUTDATED, paths, "");
         }
         if (differences.isEmpty()) {
-            return lagging && found instanceof StatefulSet
+            return lagging && liveObject instanceof StatefulSet
                     ? new ObjectState(kind, name, State.LAGGING, List.of("spec.volumeClaimTemplates"), "")
                     : new ObjectState(kind, name, State.CURRENT, List.of(), "");
         }
-        String changedBy = differences.stream()
-                .flatMap(difference -> FieldOwner.of(difference, actual, RecentWrites.FIELD_MANAGER).stream())
+        String fieldManager = differences.stream()
+                .flatMap(difference -> FieldOwner.of(difference, liveTree, RecentWrites.FIELD_MANAGER).stream())
                 .findFirst()
                 .orElse("");
-        return new ObjectState(kind, name, drifted(kind, name, paths), paths, changedBy);
+        return new ObjectState(kind, name, stateOfDriftedObject(kind, name, paths), paths, fieldManager);
     }
 
-    /** A replica count that ensembled itself set is outdated, not drifted. */
-    private static boolean isHeldField(Difference difference, JsonNode actual) {
+    /**
+     * Whether a difference is due to the released template, or to a replica count that ensembled itself set. Such a
+     * count is outdated, not drifted.
+     */
+    private static boolean isDeferredChange(Difference difference, JsonNode liveTree) {
         return difference.path().startsWith("spec.template.")
                 || (difference.path().equals("spec.replicas")
-                        && FieldOwner.of(difference, actual, RecentWrites.FIELD_MANAGER)
+                        && FieldOwner.of(difference, liveTree, RecentWrites.FIELD_MANAGER)
                                 .isPresent());
     }
 
-    private State absent(HasMetadata manifest) {
+    private State stateOfMissingObject(HasMetadata manifest) {
         String name = manifest.getMetadata().getName();
-        boolean existed = formed && (!(manifest instanceof ConfigMap) || needed().contains(name));
+        boolean existed = formed
+                && (!(manifest instanceof ConfigMap) || referencedConfigMaps().contains(name));
         return existed ? State.DRIFTED : State.MISSING;
     }
 
     /**
-     * Too few replicas are never a conflict, because the ensemble may be down until they are repaired. The count
-     * differs only if it is too small.
+     * Returns the state of a drifted object. Missing replicas are never treated as a conflict, because the ensemble may
+     * be down until they are restored. The replica count is reported as different only if it is too low.
      */
-    private State drifted(String kind, String name, List<String> paths) {
+    private State stateOfDriftedObject(String kind, String name, List<String> paths) {
         boolean lacksServers = kind.equals("StatefulSet") && paths.contains("spec.replicas");
         return !lacksServers && conflict.isInConflict(RecentWrites.key(names, kind, name))
                 ? State.DRIFT_CONFLICT
                 : State.DRIFTED;
     }
 
-    private static boolean isByAdmission(String kind, Difference difference, JsonNode actual) {
-        boolean harmless =
+    private static boolean isAdmissionChange(String kind, Difference difference, JsonNode liveTree) {
+        boolean isHarmless =
                 switch (kind) {
                     case "StatefulSet" -> difference.path().startsWith("spec.template.");
                     case "PodDisruptionBudget" -> !difference.path().equals("spec.maxUnavailable");
                     case "ConfigMap" -> false;
                     default -> true;
                 };
-        return harmless && FieldOwner.isOnly(RecentWrites.FIELD_MANAGER, difference, actual);
+        return isHarmless && FieldOwner.isOnly(RecentWrites.FIELD_MANAGER, difference, liveTree);
     }
 
-    /** Returns the objects that are kept in addition to the manifests but lack their labels or opt-out annotations. */
-    private List<ObjectState> unmarked(List<ObjectState> states) {
-        Set<String> known = states.stream().map(ObjectState::label).collect(Collectors.toSet());
+    /**
+     * Returns the objects that are retained in addition to the manifests but lack their labels or opt-out annotations.
+     */
+    private List<ObjectState> findUnmarked(List<ObjectState> states) {
+        Set<String> reportedLabels = states.stream().map(ObjectState::label).collect(Collectors.toSet());
         return live.kept(names)
                 .filter(object -> !OptOut.isDeclaredIn(object.getMetadata().getAnnotations()) || lacksLabels(object))
-                .map(this::unmarked)
-                .filter(state -> !known.contains(state.label()))
+                .map(this::stateOfUnmarkedObject)
+                .filter(state -> !reportedLabels.contains(state.label()))
                 .toList();
     }
 
@@ -177,7 +184,7 @@ public record ObjectStates(
         return !labels.entrySet().containsAll(names.inherited().entrySet());
     }
 
-    private ObjectState unmarked(HasMetadata object) {
+    private ObjectState stateOfUnmarkedObject(HasMetadata object) {
         State state = conflict.isInConflict(RecentWrites.key(names, object)) ? State.DRIFT_CONFLICT : State.OUTDATED;
         String name = object.getMetadata().getName();
         return new ObjectState(
@@ -189,26 +196,29 @@ public record ObjectStates(
                 .in(ObjectVersions.of(object));
     }
 
-    private List<ObjectState> surplus(Manifests desired) {
-        Set<String> needed = needed();
-        desired.objects().forEach(object -> needed.add(object.getMetadata().getName()));
+    private List<ObjectState> findSurplus(Manifests manifests) {
+        Set<String> referencedNames = referencedConfigMaps();
+        manifests
+                .objects()
+                .forEach(object -> referencedNames.add(object.getMetadata().getName()));
         Stream<ConfigMap> configMaps = live.configMaps().stream()
-                .filter(map -> map.getMetadata().getName().startsWith(names.configMapPrefix()));
+                .filter(configMap -> configMap.getMetadata().getName().startsWith(names.configMapPrefix()));
         Stream<NetworkPolicy> policies = live.policies().stream().filter(names::isNamed);
         return Stream.<HasMetadata>concat(configMaps, policies)
-                .filter(object -> !needed.contains(object.getMetadata().getName()))
+                .filter(object -> !referencedNames.contains(object.getMetadata().getName()))
                 .map(object -> new ObjectState(
                                 object.getKind(), object.getMetadata().getName(), State.SURPLUS, List.of(), "")
                         .in(ObjectVersions.of(object)))
                 .toList();
     }
 
-    private Set<String> needed() {
-        Set<String> needed = new HashSet<>();
+    private Set<String> referencedConfigMaps() {
+        Set<String> referencedNames = new HashSet<>();
         live.statefulSet()
-                .ifPresent(set -> addConfigMaps(set.getSpec().getTemplate().getSpec(), needed));
-        live.pods().forEach(pod -> addConfigMaps(pod.getSpec(), needed));
-        return needed;
+                .ifPresent(statefulSet ->
+                        addConfigMaps(statefulSet.getSpec().getTemplate().getSpec(), referencedNames));
+        live.pods().forEach(pod -> addConfigMaps(pod.getSpec(), referencedNames));
+        return referencedNames;
     }
 
     private static void addConfigMaps(PodSpec pod, Set<String> names) {
@@ -220,8 +230,8 @@ public record ObjectStates(
     }
 
     /** Whether an object was last applied from this manifest. */
-    public static boolean isAppliedFrom(HasMetadata manifest, HasMetadata found) {
-        return Objects.equals(appliedDigest(manifest), appliedDigest(found));
+    public static boolean isAppliedFrom(HasMetadata manifest, HasMetadata liveObject) {
+        return Objects.equals(appliedDigest(manifest), appliedDigest(liveObject));
     }
 
     private static String appliedDigest(HasMetadata object) {

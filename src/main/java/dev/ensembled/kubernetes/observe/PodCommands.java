@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 record PodCommands(Pod pod) implements Diagnosis.Commands {
 
     /**
-     * The container runs only while it waits for a start permit. The pod is deleted first, because a new pod gets there
-     * immediately, without the current pod's backoff.
+     * Moves a transaction log file aside. The container is running only while it waits for a start permit. The pod is
+     * deleted first, because a new pod reaches that point immediately, without the current pod's backoff.
      */
     @Override
     public String moveLogAside(String fileName) {
-        String move = "sh -c 'cd ${ENSEMBLED_DATALOG:-/datalog} && mv version-2/" + fileName + " .'";
-        return delete() + " && until " + exec(move) + "; do sleep 1; done";
+        String moveCommand = "sh -c 'cd ${ENSEMBLED_DATALOG:-/datalog} && mv version-2/" + fileName + " .'";
+        return delete() + " && until " + exec(moveCommand) + "; do sleep 1; done";
     }
 
     @Override

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Explains from Events why a pod does not start, when the pod itself shows no reason. A volume that fails to attach or
- * mount appears only in the pod's Events, and a rejection by a quota or an admission webhook only in the StatefulSet's.
- * Events are read on demand, because watching all of them is too expensive. Thread-safe.
+ * Uses Events to explain why a pod is not starting, when the pod itself shows no reason. A volume that fails to attach
+ * or mount appears only in the pod's Events, and a rejection by a quota or an admission webhook only in the
+ * StatefulSet's. Events are read on demand, because watching all of them is too expensive. Thread-safe.
  */
 public final class PodEvents {
     private static final Logger LOG = Logger.getLogger(PodEvents.class);
@@ -45,29 +45,30 @@ public final class PodEvents {
             Set.of("", "Pending", "ContainerCreating", "PodInitializing");
 
     /** The Event reasons for a storage class that cannot provision the volume, and for a PVC without a class. */
-    private static final Set<String> NO_VOLUME = Set.of("ProvisioningFailed", "FailedBinding");
+    private static final Set<String> PROVISIONING_FAILURES = Set.of("ProvisioningFailed", "FailedBinding");
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final ThrottledLookup<Event> newest;
-    private final ThrottledLookup<String> released;
+    private final ThrottledLookup<Event> eventLookups;
+    private final ThrottledLookup<String> releasedPodLookups;
 
     public PodEvents(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
-        this.newest = new ThrottledLookup<>(clock);
-        this.released = new ThrottledLookup<>(clock);
+        this.eventLookups = new ThrottledLookup<>(clock);
+        this.releasedPodLookups = new ThrottledLookup<>(clock);
     }
 
     /** Returns a pod's phase, with the reason taken from its newest Event if the pod shows none. */
-    PodPhase explained(Pod pod, PodPhase phase) {
-        Instant created = Instant.parse(pod.getMetadata().getCreationTimestamp());
-        boolean unexplained = phase.phase() == Phase.PENDING
+    PodPhase addReason(Pod pod, PodPhase phase) {
+        Instant creationTime = Instant.parse(pod.getMetadata().getCreationTimestamp());
+        boolean lacksReason = phase.phase() == Phase.PENDING
                 && UNINFORMATIVE_REASONS.contains(phase.reason())
-                && clock.instant().isAfter(created.plus(GRACE_PERIOD));
-        return unexplained
-                ? newest.ask(pod.getMetadata().getUid(), () -> newestRelevant(pod, listEvents(pod.getMetadata())))
-                        .map(event -> new PodPhase(phase.phase(), event.getReason(), text(event.getMessage())))
+                && clock.instant().isAfter(creationTime.plus(GRACE_PERIOD));
+        return lacksReason
+                ? eventLookups
+                        .ask(pod.getMetadata().getUid(), () -> findNewestRelevant(pod, listEvents(pod.getMetadata())))
+                        .map(event -> new PodPhase(phase.phase(), event.getReason(), nullToEmpty(event.getMessage())))
                         .orElse(phase)
                 : phase;
     }
@@ -76,18 +77,19 @@ public final class PodEvents {
      * Returns the phase of a pod whose container has terminated, with the mount failure of one of these volumes if that
      * prevents the restart. After a node reboot, the pod itself shows only how its last container terminated.
      */
-    PodPhase explained(Pod pod, PodPhase phase, Set<String> volumes) {
-        boolean isLate = PodPhase.readiness(pod)
+    PodPhase addReason(Pod pod, PodPhase phase, Set<String> volumes) {
+        boolean isPastGracePeriod = PodPhase.readiness(pod)
                 .map(PodCondition::getLastTransitionTime)
-                .filter(unready ->
-                        clock.instant().isAfter(Instant.parse(unready).plus(GRACE_PERIOD)))
+                .filter(unreadySince ->
+                        clock.instant().isAfter(Instant.parse(unreadySince).plus(GRACE_PERIOD)))
                 .isPresent();
-        if (phase.phase() != Phase.CRASHED || phase.problem() == Problem.BACK_OFF || !isLate) {
+        if (phase.phase() != Phase.CRASHED || phase.problem() == Problem.BACK_OFF || !isPastGracePeriod) {
             return phase;
         }
-        return newest.ask(
+        return eventLookups
+                .ask(
                         pod.getMetadata().getUid() + "/mount",
-                        () -> failedMount(volumes, listEvents(pod.getMetadata())))
+                        () -> findMountFailure(volumes, listEvents(pod.getMetadata())))
                 .filter(event -> PodPhase.lastStart(pod)
                         .filter(timestamp(event)::isAfter)
                         .isPresent())
@@ -95,9 +97,9 @@ public final class PodEvents {
                 .orElse(phase);
     }
 
-    private static Optional<Event> failedMount(Set<String> volumes, List<Event> events) {
-        return latest(events.stream()
-                .filter(event -> PodPhase.isFailedMount(volumes, event.getReason(), text(event.getMessage())))
+    private static Optional<Event> findMountFailure(Set<String> volumes, List<Event> events) {
+        return findLatest(events.stream()
+                .filter(event -> PodPhase.isFailedMount(volumes, event.getReason(), nullToEmpty(event.getMessage())))
                 .toList());
     }
 
@@ -105,10 +107,11 @@ public final class PodEvents {
      * Adds the reason why a PVC is unbound to a pod's phase, because the pod shows neither the PVC nor its storage
      * class.
      */
-    PodPhase explained(PodPhase phase, PersistentVolumeClaim claim) {
+    PodPhase addReason(PodPhase phase, PersistentVolumeClaim claim) {
         String storageClass = claim.getSpec().getStorageClassName();
-        return newest.ask(claim.getMetadata().getUid(), () -> latest(listEvents(claim.getMetadata(), Map.of())))
-                .filter(event -> NO_VOLUME.contains(event.getReason()))
+        return eventLookups
+                .ask(claim.getMetadata().getUid(), () -> findLatest(listEvents(claim.getMetadata(), Map.of())))
+                .filter(event -> PROVISIONING_FAILURES.contains(event.getReason()))
                 .map(event -> new PodPhase(
                         phase.phase(),
                         phase.reason(),
@@ -117,21 +120,22 @@ public final class PodEvents {
                                         ? "and no storage class, since the cluster has no default: set"
                                                 + " spec.storage.storageClassName"
                                         : "storage class " + storageClass)
-                                + ": " + text(event.getMessage())))
+                                + ": " + nullToEmpty(event.getMessage())))
                 .orElse(phase);
     }
 
     /**
      * Returns the StatefulSet's warning that explains why a pod is missing.
      *
-     * @param since when the pod was first missing
+     * @param missingSince when the pod was first missing
      */
-    Optional<String> refusal(StatefulSet set, String pod, Instant since) {
-        return clock.instant().isAfter(since.plus(GRACE_PERIOD))
-                ? newest.ask(
-                                set.getMetadata().getUid() + "/" + pod,
-                                () -> creationFailure(pod, since, listEvents(set.getMetadata())))
-                        .map(event -> event.getReason() + " (" + summary(event) + ")")
+    Optional<String> describeCreationFailure(StatefulSet statefulSet, String pod, Instant missingSince) {
+        return clock.instant().isAfter(missingSince.plus(GRACE_PERIOD))
+                ? eventLookups
+                        .ask(
+                                statefulSet.getMetadata().getUid() + "/" + pod,
+                                () -> findCreationFailure(pod, missingSince, listEvents(statefulSet.getMetadata())))
+                        .map(event -> event.getReason() + " (" + summarize(event) + ")")
                 : Optional.empty();
     }
 
@@ -139,17 +143,17 @@ public final class PodEvents {
      * Explains a pod that exists but counts as missing because its labels were changed. The StatefulSet has then
      * released the pod, and cannot create a new one with the same name.
      *
-     * @param since when the pod was first missing
+     * @param missingSince when the pod was first missing
      */
-    Optional<String> release(ObjectNames names, String pod, Instant since) {
+    Optional<String> describeReleasedPod(ObjectNames names, String pod, Instant missingSince) {
         String namespace = names.id().namespace();
-        return clock.instant().isAfter(since.plus(GRACE_PERIOD))
-                ? released.ask(namespace + "/" + pod, () -> find(namespace, pod)
-                        .flatMap(found -> withoutLabels(found, names.podSelector())))
+        return clock.instant().isAfter(missingSince.plus(GRACE_PERIOD))
+                ? releasedPodLookups.ask(namespace + "/" + pod, () -> readPod(namespace, pod)
+                        .flatMap(livePod -> describeMissingLabels(livePod, names.podSelector())))
                 : Optional.empty();
     }
 
-    private Optional<Pod> find(String namespace, String pod) {
+    private Optional<Pod> readPod(String namespace, String pod) {
         try {
             return Optional.ofNullable(
                     client.pods().inNamespace(namespace).withName(pod).get());
@@ -163,17 +167,17 @@ public final class PodEvents {
     }
 
     /** Describes a pod that lacks some of these labels; empty if it has them all. */
-    static Optional<String> withoutLabels(Pod pod, Map<String, String> expected) {
+    static Optional<String> describeMissingLabels(Pod pod, Map<String, String> expectedLabels) {
         Map<String, String> labels =
                 Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of());
-        String lost = expected.entrySet().stream()
+        String missingLabels = expectedLabels.entrySet().stream()
                 .filter(label -> !label.getValue().equals(labels.get(label.getKey())))
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .collect(joining(", "));
-        return lost.isEmpty()
+        return missingLabels.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "pod " + pod.getMetadata().getName() + " exists without the label " + lost
+                        "pod " + pod.getMetadata().getName() + " exists without the label " + missingLabels
                                 + ", so its StatefulSet does not count it and cannot create another one: restore the label, or delete the pod");
     }
 
@@ -181,30 +185,32 @@ public final class PodEvents {
      * Returns the newest failure to create this pod, or else a failure at a different ordinal that keeps the controller
      * from reaching it. Older creation failures are ignored, because those pods were eventually created.
      */
-    static Optional<Event> creationFailure(String pod, Instant since, List<Event> events) {
+    static Optional<Event> findCreationFailure(String pod, Instant missingSince, List<Event> events) {
         List<Event> rejections = events.stream()
                 .filter(event -> "FailedCreate".equals(event.getReason()))
-                .filter(event -> !timestamp(event).isBefore(since.truncatedTo(ChronoUnit.SECONDS)))
+                .filter(event -> !timestamp(event).isBefore(missingSince.truncatedTo(ChronoUnit.SECONDS)))
                 .toList();
-        return latest(rejections.stream()
-                        .filter(event -> text(event.getMessage()).contains("Pod " + pod + " "))
+        return findLatest(rejections.stream()
+                        .filter(event -> nullToEmpty(event.getMessage()).contains("Pod " + pod + " "))
                         .toList())
-                .or(() -> latest(rejections))
-                .or(() -> latest(events.stream()
+                .or(() -> findLatest(rejections))
+                .or(() -> findLatest(events.stream()
                         .filter(event -> "FailedUpdate".equals(event.getReason()))
-                        .filter(event -> timestamp(event).isAfter(since.minus(EVENT_RATE_LIMIT)))
+                        .filter(event -> timestamp(event).isAfter(missingSince.minus(EVENT_RATE_LIMIT)))
                         .toList()));
     }
 
     /** Shortens the message of a rejected update, which ends with a diff of the whole pod. */
-    static String summary(Event event) {
-        String message = text(event.getMessage());
+    static String summarize(Event event) {
+        String message = nullToEmpty(event.getMessage());
         return "FailedUpdate".equals(event.getReason())
                 ? message.replaceFirst("(?s)( other than |\\n).*", "")
                 : message;
     }
 
-    /** Lists an object's warnings. If they cannot be read, the pod stays unexplained and the observation continues. */
+    /**
+     * Lists an object's warning Events. If they cannot be read, the observation continues without a reason for the pod.
+     */
     private List<Event> listEvents(ObjectMeta object) {
         return listEvents(object, Map.of("type", "Warning"));
     }
@@ -228,7 +234,7 @@ public final class PodEvents {
     }
 
     /** Returns the newest Event. Scheduling failures are ignored once the pod has a node. */
-    static Optional<Event> newestRelevant(Pod pod, List<Event> events) {
+    static Optional<Event> findNewestRelevant(Pod pod, List<Event> events) {
         boolean hasNode = pod.getSpec().getNodeName() != null;
         return events.stream()
                 .filter(event -> event.getReason() != null)
@@ -236,21 +242,21 @@ public final class PodEvents {
                 .max(Comparator.comparing(PodEvents::timestamp));
     }
 
-    private static Optional<Event> latest(List<Event> events) {
+    private static Optional<Event> findLatest(List<Event> events) {
         return events.stream().max(Comparator.comparing(PodEvents::timestamp));
     }
 
     private static Instant timestamp(Event event) {
-        String micro =
+        String eventTime =
                 event.getEventTime() == null ? null : event.getEventTime().getTime();
-        return Stream.of(event.getLastTimestamp(), micro, event.getFirstTimestamp())
+        return Stream.of(event.getLastTimestamp(), eventTime, event.getFirstTimestamp())
                 .filter(time -> time != null && !time.isEmpty())
                 .findFirst()
                 .map(Instant::parse)
                 .orElse(Instant.MIN);
     }
 
-    private static String text(String message) {
+    private static String nullToEmpty(String message) {
         return message == null ? "" : message;
     }
 }

@@ -33,18 +33,21 @@ public record PodPhase(Phase phase, String reason, String message) {
     public static PodPhase of(Pod pod, Instant now) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
         if (pod.getMetadata().getDeletionTimestamp() != null) {
-            return terminating(pod, now);
+            return terminatingPhase(pod, now);
         }
-        if (nodeLost(pod, status)) {
+        if (isNodeLost(pod, status)) {
             return new PodPhase(
                     Phase.UNKNOWN, "NodeLost", "node " + pod.getSpec().getNodeName() + " stopped reporting its status");
         }
-        return switch (text(status.getPhase())) {
-            case "Unknown" -> new PodPhase(Phase.UNKNOWN, text(status.getReason()), text(status.getMessage()));
+        return switch (nullToEmpty(status.getPhase())) {
+            case "Unknown" ->
+                new PodPhase(Phase.UNKNOWN, nullToEmpty(status.getReason()), nullToEmpty(status.getMessage()));
             case "Failed", "Succeeded" ->
                 new PodPhase(
-                        Phase.CRASHED, firstNonBlank(status.getReason(), status.getPhase()), text(status.getMessage()));
-            default -> ofServer(status);
+                        Phase.CRASHED,
+                        firstNonBlank(status.getReason(), status.getPhase()),
+                        nullToEmpty(status.getMessage()));
+            default -> serverPhase(status);
         };
     }
 
@@ -55,7 +58,7 @@ public record PodPhase(Phase phase, String reason, String message) {
             case ContainerEnd.HEAP_FULL -> Problem.HEAP_FULL;
             default ->
                 switch (phase) {
-                    case PENDING -> startProblem(reason.toLowerCase(Locale.ROOT));
+                    case PENDING -> classifyPendingReason(reason.toLowerCase(Locale.ROOT));
                     case CRASHED -> reason.contains("BackOff") ? Problem.BACK_OFF : Problem.NONE;
                     case RUNNING, TERMINATING, UNKNOWN -> Problem.NONE;
                 };
@@ -66,7 +69,7 @@ public record PodPhase(Phase phase, String reason, String message) {
      * Kubernetes documents no complete list of reasons. Those from waiting containers, the PodScheduled condition and
      * Events are therefore recognized by common substrings, such as "image" in ErrImagePull and ImagePullBackOff.
      */
-    private static Problem startProblem(String reason) {
+    private static Problem classifyPendingReason(String reason) {
         if (reason.contains("schedul")) {
             return Problem.UNSCHEDULABLE;
         } else if (reason.contains("image")) {
@@ -88,27 +91,27 @@ public record PodPhase(Phase phase, String reason, String message) {
 
     /** Returns the start time of the server's last terminated container; empty if none has terminated. */
     static Optional<Instant> lastStart(Pod pod) {
-        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+        return serverStatus(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
                 .flatMap(container ->
                         ContainerEnd.of(container.getState()).or(() -> ContainerEnd.of(container.getLastState())))
                 // The kubelet reports no start time for a container that the runtime has lost.
-                .map(end -> end.state().getStartedAt() == null
+                .map(termination -> termination.state().getStartedAt() == null
                         ? Instant.MIN
-                        : Instant.parse(end.state().getStartedAt()));
+                        : Instant.parse(termination.state().getStartedAt()));
     }
 
-    private static PodPhase terminating(Pod pod, Instant now) {
-        Instant due = Instant.parse(pod.getMetadata().getDeletionTimestamp());
-        return now.isAfter(due.plus(DELETION_GRACE))
+    private static PodPhase terminatingPhase(Pod pod, Instant now) {
+        Instant deadline = Instant.parse(pod.getMetadata().getDeletionTimestamp());
+        return now.isAfter(deadline.plus(DELETION_GRACE))
                 ? new PodPhase(
                         Phase.UNKNOWN,
                         "NotGone",
-                        "not deleted by its deadline " + due + "; check whether node "
+                        "not deleted by its deadline " + deadline + "; check whether node "
                                 + pod.getSpec().getNodeName() + " is running")
                 : new PodPhase(Phase.TERMINATING, "Terminating", "");
     }
 
-    private static boolean nodeLost(Pod pod, PodStatus status) {
+    private static boolean isNodeLost(Pod pod, PodStatus status) {
         List<?> gates = pod.getSpec().getReadinessGates();
         return (gates == null || gates.isEmpty())
                 && condition(status, "Ready")
@@ -119,27 +122,37 @@ public record PodPhase(Phase phase, String reason, String message) {
                         .isPresent();
     }
 
-    private static PodPhase ofServer(PodStatus status) {
-        Optional<ContainerStatus> server = server(status);
+    private static PodPhase serverPhase(PodStatus status) {
+        Optional<ContainerStatus> server = serverStatus(status);
         ContainerState state = server.map(ContainerStatus::getState).orElseGet(ContainerState::new);
-        Optional<ContainerEnd> last = server.map(ContainerStatus::getLastState).flatMap(ContainerEnd::of);
+        Optional<ContainerEnd> lastTermination =
+                server.map(ContainerStatus::getLastState).flatMap(ContainerEnd::of);
         if (state.getRunning() != null) {
-            return running(status, state.getRunning(), last);
+            return runningPhase(status, state.getRunning(), lastTermination);
         }
         if (state.getTerminated() != null) {
-            return crashed(
+            return crashedPhase(
                     firstNonBlank(state.getTerminated().getReason(), "Terminated"),
                     new ContainerEnd(state.getTerminated()));
         }
         ContainerStateWaiting waiting = state.getWaiting();
-        return last.map(end -> crashed(waiting == null ? "Waiting" : text(waiting.getReason()), end))
-                .orElseGet(() -> neverStarted(status, waiting));
+        return lastTermination
+                .map(termination ->
+                        crashedPhase(waiting == null ? "Waiting" : nullToEmpty(waiting.getReason()), termination))
+                .orElseGet(() -> pendingPhase(status, waiting));
     }
 
-    /** A container that ran out of memory counts as short of memory until it has been ready again. */
-    private static PodPhase running(PodStatus status, ContainerStateRunning running, Optional<ContainerEnd> last) {
-        return last.filter(end -> isUnreadySince(running, status))
-                .flatMap(end -> end.shortage().map(shortage -> new PodPhase(Phase.RUNNING, shortage, end.describe())))
+    /**
+     * Returns the phase of a running container. After it ran out of memory, that reason is reported until the pod
+     * becomes ready again.
+     */
+    private static PodPhase runningPhase(
+            PodStatus status, ContainerStateRunning running, Optional<ContainerEnd> lastTermination) {
+        return lastTermination
+                .filter(termination -> isUnreadySince(running, status))
+                .flatMap(termination -> termination
+                        .outOfMemoryReason()
+                        .map(memoryReason -> new PodPhase(Phase.RUNNING, memoryReason, termination.describe())))
                 .orElseGet(() -> new PodPhase(Phase.RUNNING, "", ""));
     }
 
@@ -155,7 +168,7 @@ public record PodPhase(Phase phase, String reason, String message) {
     /** Whether the server container is running, and the pod has not been ready since that container started. */
     static boolean isStarting(Pod pod) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-        return server(status)
+        return serverStatus(status)
                 .map(ContainerStatus::getState)
                 .map(ContainerState::getRunning)
                 .filter(running -> isUnreadySince(running, status))
@@ -164,14 +177,14 @@ public record PodPhase(Phase phase, String reason, String message) {
 
     /** Whether the kubelet reports the server's own container as not ready. A sidecar, a readiness gate or a lost node affects only the pod. */
     static boolean failsProbe(Pod pod) {
-        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+        return serverStatus(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
                 .filter(container -> Boolean.FALSE.equals(container.getReady()))
                 .isPresent();
     }
 
     /** Returns the termination message of the server's last container; empty if the pod has been ready since. */
     static Optional<String> terminationMessage(Pod pod) {
-        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+        return serverStatus(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
                 .filter(container ->
                         container.getState() == null || container.getState().getRunning() == null || isStarting(pod))
                 .flatMap(container ->
@@ -179,38 +192,39 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .map(ContainerEnd::message);
     }
 
-    private static PodPhase crashed(String reason, ContainerEnd end) {
-        return new PodPhase(Phase.CRASHED, end.shortage().orElse(reason), end.describe());
+    private static PodPhase crashedPhase(String reason, ContainerEnd termination) {
+        return new PodPhase(Phase.CRASHED, termination.outOfMemoryReason().orElse(reason), termination.describe());
     }
 
-    private static PodPhase neverStarted(PodStatus status, ContainerStateWaiting waiting) {
-        Optional<PodCondition> unscheduled = condition(status, "PodScheduled")
+    private static PodPhase pendingPhase(PodStatus status, ContainerStateWaiting waiting) {
+        Optional<PodCondition> schedulingFailure = condition(status, "PodScheduled")
                 .filter(condition -> condition.getStatus().equals("False"));
-        if (unscheduled.isPresent()) {
+        if (schedulingFailure.isPresent()) {
             return new PodPhase(
                     Phase.PENDING,
-                    firstNonBlank(unscheduled.get().getReason(), "Unschedulable"),
-                    text(unscheduled.get().getMessage()));
+                    firstNonBlank(schedulingFailure.get().getReason(), "Unschedulable"),
+                    nullToEmpty(schedulingFailure.get().getMessage()));
         }
-        for (ContainerStatus init : status.getInitContainerStatuses()) {
-            Optional<PodPhase> blocked = blockedBy(init);
-            if (blocked.isPresent()) {
-                return blocked.get();
+        for (ContainerStatus initStatus : status.getInitContainerStatuses()) {
+            Optional<PodPhase> blockedPhase = initContainerPhase(initStatus);
+            if (blockedPhase.isPresent()) {
+                return blockedPhase.get();
             }
         }
         return waiting == null
-                ? new PodPhase(Phase.PENDING, "Pending", text(status.getMessage()))
-                : new PodPhase(Phase.PENDING, text(waiting.getReason()), text(waiting.getMessage()));
+                ? new PodPhase(Phase.PENDING, "Pending", nullToEmpty(status.getMessage()))
+                : new PodPhase(Phase.PENDING, nullToEmpty(waiting.getReason()), nullToEmpty(waiting.getMessage()));
     }
 
-    private static Optional<PodPhase> blockedBy(ContainerStatus init) {
-        ContainerState state = Objects.requireNonNullElseGet(init.getState(), ContainerState::new);
-        String name = "init container " + init.getName() + ": ";
-        if (state.getWaiting() != null && !text(state.getWaiting().getReason()).equals("PodInitializing")) {
+    private static Optional<PodPhase> initContainerPhase(ContainerStatus initStatus) {
+        ContainerState state = Objects.requireNonNullElseGet(initStatus.getState(), ContainerState::new);
+        String name = "init container " + initStatus.getName() + ": ";
+        if (state.getWaiting() != null
+                && !nullToEmpty(state.getWaiting().getReason()).equals("PodInitializing")) {
             return Optional.of(new PodPhase(
                     Phase.PENDING,
-                    "Init:" + text(state.getWaiting().getReason()),
-                    name + text(state.getWaiting().getMessage())));
+                    "Init:" + nullToEmpty(state.getWaiting().getReason()),
+                    name + nullToEmpty(state.getWaiting().getMessage())));
         }
         if (state.getTerminated() != null
                 && !Integer.valueOf(0).equals(state.getTerminated().getExitCode())) {
@@ -228,7 +242,7 @@ public record PodPhase(Phase phase, String reason, String message) {
      */
     static Disk disk(Pod pod) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-        return server(status)
+        return serverStatus(status)
                 .filter(container ->
                         container.getState() == null || container.getState().getRunning() == null)
                 .flatMap(container ->
@@ -238,7 +252,7 @@ public record PodPhase(Phase phase, String reason, String message) {
     }
 
     /** Returns the server container's status. In a previous owner's pods, the container may have a different name. */
-    private static Optional<ContainerStatus> server(PodStatus status) {
+    private static Optional<ContainerStatus> serverStatus(PodStatus status) {
         List<ContainerStatus> containers = status.getContainerStatuses();
         return containers.stream()
                 .filter(container -> container.getName().equals(SERVER))
@@ -268,7 +282,7 @@ public record PodPhase(Phase phase, String reason, String message) {
         return first == null || first.isBlank() ? second : first;
     }
 
-    private static String text(String text) {
+    private static String nullToEmpty(String text) {
         return text == null ? "" : text;
     }
 }

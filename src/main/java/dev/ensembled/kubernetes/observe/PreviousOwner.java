@@ -29,42 +29,43 @@ public record PreviousOwner(String owner, String releaseInstructions) {
      */
     public static Optional<PreviousOwner> of(Collection<? extends HasMetadata> objects) {
         return objects.stream()
-                .flatMap(object -> mark(object).stream())
+                .flatMap(object -> findMark(object).stream())
                 .findFirst()
                 .map(mark -> new PreviousOwner(
                         mark.owner(),
                         mark.removal().isEmpty()
                                 ? mark.releaseInstructions()
-                                : mark.releaseInstructions() + ", then remove its mark: " + removal(mark, objects)));
+                                : mark.releaseInstructions() + ", then remove its mark: "
+                                        + removalCommand(mark, objects)));
     }
 
-    private static String removal(Mark mark, Collection<? extends HasMetadata> objects) {
-        String marked = objects.stream()
-                .filter(object -> mark(object).equals(Optional.of(mark)))
+    private static String removalCommand(Mark mark, Collection<? extends HasMetadata> objects) {
+        String markedObjects = objects.stream()
+                .filter(object -> findMark(object).equals(Optional.of(mark)))
                 .map(object -> object.getKind() + "/" + object.getMetadata().getName())
                 .collect(Collectors.joining(" "));
         String namespace = objects.iterator().next().getMetadata().getNamespace();
-        return "kubectl -n " + namespace + " " + mark.removal().formatted(marked);
+        return "kubectl -n " + namespace + " " + mark.removal().formatted(markedObjects);
     }
 
-    private static Optional<Mark> mark(HasMetadata object) {
+    private static Optional<Mark> findMark(HasMetadata object) {
         ObjectMeta metadata = object.getMetadata();
         Map<String, String> annotations = Objects.requireNonNullElse(metadata.getAnnotations(), Map.of());
         Map<String, String> labels = Objects.requireNonNullElse(metadata.getLabels(), Map.of());
-        return controller(metadata)
-                .or(() -> argo(annotations, "annotate", "argocd.argoproj.io/tracking-id"))
-                .or(() -> argo(labels, "label", "argocd.argoproj.io/instance"))
-                .or(() -> argoByInstance(metadata, labels))
-                .or(() -> flux(labels, "Kustomization", "kustomize.toolkit.fluxcd.io/name"))
-                .or(() -> flux(labels, "HelmRelease", "helm.toolkit.fluxcd.io/name"))
-                .or(() -> helm(annotations, metadata.getNamespace()));
+        return findControllerMark(metadata)
+                .or(() -> findArgoMark(annotations, "annotate", "argocd.argoproj.io/tracking-id"))
+                .or(() -> findArgoMark(labels, "label", "argocd.argoproj.io/instance"))
+                .or(() -> findArgoInstanceMark(metadata, labels))
+                .or(() -> findFluxMark(labels, "Kustomization", "kustomize.toolkit.fluxcd.io/name"))
+                .or(() -> findFluxMark(labels, "HelmRelease", "helm.toolkit.fluxcd.io/name"))
+                .or(() -> findHelmMark(annotations, metadata.getNamespace()));
     }
 
     /**
-     * This mark needs no removal command: the garbage collector removes the reference when the owner is deleted without
-     * its dependents.
+     * Finds a controller owner reference. It needs no removal command: the garbage collector removes the reference when
+     * the owner is deleted without its dependents.
      */
-    private static Optional<Mark> controller(ObjectMeta metadata) {
+    private static Optional<Mark> findControllerMark(ObjectMeta metadata) {
         return Objects.requireNonNullElse(metadata.getOwnerReferences(), List.<OwnerReference>of()).stream()
                 .filter(reference -> Boolean.TRUE.equals(reference.getController()))
                 .map(reference -> new Mark(
@@ -72,7 +73,7 @@ public record PreviousOwner(String owner, String releaseInstructions) {
                         "stop its operator (if a SolrCloud has created the resource, change that one first: docs/adoption.md);"
                                 + " remove the finalizers of the resource, by which the operator would delete the volumes"
                                 + " when it is started again (kubectl -n " + metadata.getNamespace() + " patch "
-                                + resource(reference)
+                                + qualifiedName(reference)
                                 + " --type=merge --patch '{\"metadata\":{\"finalizers\":null}}'); then delete the resource with"
                                 + " --cascade=orphan",
                         ""))
@@ -80,7 +81,7 @@ public record PreviousOwner(String owner, String releaseInstructions) {
     }
 
     /** Returns the object's name for kubectl, qualified by the API group so that the kind is unambiguous. */
-    private static String resource(OwnerReference reference) {
+    private static String qualifiedName(OwnerReference reference) {
         String[] version = reference.getApiVersion().split("/", 2);
         String kind =
                 version.length == 2 ? reference.getKind() + "." + version[1] + "." + version[0] : reference.getKind();
@@ -91,17 +92,19 @@ public record PreviousOwner(String owner, String releaseInstructions) {
      * Argo CD before 3.0 tracks objects by a label that other tools also set, so the label counts only if Argo CD owns
      * it.
      */
-    private static Optional<Mark> argoByInstance(ObjectMeta metadata, Map<String, String> labels) {
+    private static Optional<Mark> findArgoInstanceMark(ObjectMeta metadata, Map<String, String> labels) {
         String key = "app.kubernetes.io/instance";
-        boolean owned = Objects.requireNonNullElse(metadata.getManagedFields(), List.<ManagedFieldsEntry>of()).stream()
-                .filter(entry ->
-                        Objects.requireNonNullElse(entry.getManager(), "").startsWith("argocd-"))
-                .map(entry -> CanonicalJson.tree(entry.getFieldsV1()))
-                .anyMatch(fields -> fields.path("f:metadata").path("f:labels").has("f:" + key));
-        return owned ? argo(labels, "label", key) : Optional.empty();
+        boolean isOwnedByArgo =
+                Objects.requireNonNullElse(metadata.getManagedFields(), List.<ManagedFieldsEntry>of()).stream()
+                        .filter(entry -> Objects.requireNonNullElse(entry.getManager(), "")
+                                .startsWith("argocd-"))
+                        .map(entry -> CanonicalJson.tree(entry.getFieldsV1()))
+                        .anyMatch(fields ->
+                                fields.path("f:metadata").path("f:labels").has("f:" + key));
+        return isOwnedByArgo ? findArgoMark(labels, "label", key) : Optional.empty();
     }
 
-    private static Optional<Mark> argo(Map<String, String> marks, String verb, String key) {
+    private static Optional<Mark> findArgoMark(Map<String, String> marks, String verb, String key) {
         return Optional.ofNullable(marks.get(key))
                 .map(value -> new Mark(
                         "the Argo CD application " + value.split(":", 2)[0],
@@ -109,7 +112,7 @@ public record PreviousOwner(String owner, String releaseInstructions) {
                         verb + " %s " + key + "-"));
     }
 
-    private static Optional<Mark> flux(Map<String, String> labels, String kind, String key) {
+    private static Optional<Mark> findFluxMark(Map<String, String> labels, String kind, String key) {
         return Optional.ofNullable(labels.get(key))
                 .map(name -> new Mark(
                         "the Flux " + kind + " " + name,
@@ -117,7 +120,7 @@ public record PreviousOwner(String owner, String releaseInstructions) {
                         "label %s " + key + "-"));
     }
 
-    private static Optional<Mark> helm(Map<String, String> annotations, String namespace) {
+    private static Optional<Mark> findHelmMark(Map<String, String> annotations, String namespace) {
         String key = "meta.helm.sh/release-name";
         return Optional.ofNullable(annotations.get(key))
                 .map(release -> new Mark(

@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Recognizes the same pod template under a different revision name. A revision's name is a digest of the template as
  * Kubernetes stores it, and a new Kubernetes version may store the same template differently. The upgrade to 1.34.0 or
- * 1.34.1 gave every StatefulSet a new revision (kubernetes#134773), which would restart every server for nothing.
+ * 1.34.1 gave every StatefulSet a new revision (kubernetes#134773), which would restart every server unnecessarily.
  * Thread-safe.
  */
 public final class RevisionNames {
     private static final int MAX_CACHE_SIZE = 10_000;
 
     private final KubernetesClient client;
-    private final Map<String, Boolean> same = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> cachedResults = new ConcurrentHashMap<>();
     private final ThrottledLookup<Boolean> comparisons;
 
     public RevisionNames(KubernetesClient client, Clock clock) {
@@ -41,7 +41,7 @@ public final class RevisionNames {
         return members.stream()
                 .map(member -> member.instance()
                         .filter(instance -> !instance.revision().equals(target.id()))
-                        .filter(instance -> isSame(namespace, instance, target))
+                        .filter(instance -> hasSameTemplate(namespace, instance, target))
                         .map(instance -> new Member(
                                 member.id(),
                                 Optional.of(instance.toBuilder()
@@ -57,28 +57,28 @@ public final class RevisionNames {
      * Reads the revisions only if all aspects that ensembled sets are equal, and only once, because revisions are
      * immutable. They count as different for as long as the daemon lacks permission to read them.
      */
-    private boolean isSame(String namespace, Instance instance, Revision target) {
+    private boolean hasSameTemplate(String namespace, Instance instance, Revision target) {
         if (instance.aspects().isEmpty() || !instance.aspects().equals(target.aspects())) {
             return false;
         }
-        if (same.size() >= MAX_CACHE_SIZE) {
-            same.clear();
+        if (cachedResults.size() >= MAX_CACHE_SIZE) {
+            cachedResults.clear();
         }
-        String names = namespace + "/" + instance.revision() + "/" + target.id();
-        if (!same.containsKey(names)) {
+        String cacheKey = namespace + "/" + instance.revision() + "/" + target.id();
+        if (!cachedResults.containsKey(cacheKey)) {
             comparisons
-                    .ask(names, () -> compare(namespace, instance.revision(), target.id()))
-                    .ifPresent(answer -> same.put(names, answer));
+                    .ask(cacheKey, () -> compare(namespace, instance.revision(), target.id()))
+                    .ifPresent(result -> cachedResults.put(cacheKey, result));
         }
-        return same.getOrDefault(names, false);
+        return cachedResults.getOrDefault(cacheKey, false);
     }
 
     /** Returns whether two revisions have the same template; empty if the daemon may not read them. */
     private Optional<Boolean> compare(String namespace, String first, String second) {
         return ApiFailure.calling("compare the revisions " + first + " and " + second, () -> {
             try {
-                Optional<JsonNode> firstTemplate = template(namespace, first);
-                return Optional.of(firstTemplate.isPresent() && firstTemplate.equals(template(namespace, second)));
+                Optional<JsonNode> firstTemplate = readTemplate(namespace, first);
+                return Optional.of(firstTemplate.isPresent() && firstTemplate.equals(readTemplate(namespace, second)));
             } catch (KubernetesClientException e) {
                 if (new ApiFailure(e).refused()) {
                     return Optional.empty();
@@ -89,7 +89,7 @@ public final class RevisionNames {
     }
 
     /** Returns a revision's template; empty if the revision no longer exists. */
-    private Optional<JsonNode> template(String namespace, String revision) {
+    private Optional<JsonNode> readTemplate(String namespace, String revision) {
         return Optional.ofNullable(client.apps()
                         .controllerRevisions()
                         .inNamespace(namespace)

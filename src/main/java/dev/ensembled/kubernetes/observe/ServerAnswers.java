@@ -24,26 +24,26 @@ record ServerAnswers(Map<Integer, HostPort> addresses, Map<Integer, Server> serv
             ClientPorts ports, boolean tlsRequired, Function<Map<Integer, HostPort>, Map<Integer, Server>> query) {
         Map<Integer, HostPort> addresses = ports.plain();
         if (tlsRequired) {
-            addresses.putAll(ports.secure());
+            addresses.putAll(ports.tlsAddresses());
         }
-        Map<Integer, Server> answers = query(addresses, query);
-        Map<Integer, HostPort> creationFailure = new TreeMap<>(addresses);
-        creationFailure.keySet().removeIf(id -> !answers.get(id).isDown());
-        creationFailure.values().removeIf(address -> address.tls().isPresent());
-        if (!creationFailure.isEmpty()) {
-            Map<Integer, HostPort> secure = ports.secure();
-            secure.keySet().retainAll(creationFailure.keySet());
-            query(secure, query).forEach((id, answer) -> {
-                if (!answer.isDown()) {
-                    answers.put(id, answer);
-                    addresses.put(id, secure.get(id));
+        Map<Integer, Server> responses = queryAll(addresses, query);
+        Map<Integer, HostPort> refusedAddresses = new TreeMap<>(addresses);
+        refusedAddresses.keySet().removeIf(id -> !responses.get(id).isDown());
+        refusedAddresses.values().removeIf(address -> address.tls().isPresent());
+        if (!refusedAddresses.isEmpty()) {
+            Map<Integer, HostPort> secureAddresses = ports.tlsAddresses();
+            secureAddresses.keySet().retainAll(refusedAddresses.keySet());
+            queryAll(secureAddresses, query).forEach((id, response) -> {
+                if (!response.isDown()) {
+                    responses.put(id, response);
+                    addresses.put(id, secureAddresses.get(id));
                 }
             });
         }
-        return new ServerAnswers(addresses, answers);
+        return new ServerAnswers(addresses, responses);
     }
 
-    private static Map<Integer, Server> query(
+    private static Map<Integer, Server> queryAll(
             Map<Integer, HostPort> addresses, Function<Map<Integer, HostPort>, Map<Integer, Server>> query) {
         return addresses.isEmpty() ? new TreeMap<>() : new TreeMap<>(query.apply(addresses));
     }

@@ -27,7 +27,7 @@ import org.jboss.logging.Logger;
  */
 public final class ServerLog {
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
-    private static final Pattern MOVED =
+    private static final Pattern TRANSFER_PROGRESS =
             Pattern.compile("^ensembled: not serving yet, and moves data: ([0-9]{1,18}) bytes", Pattern.MULTILINE);
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
     /** More than twice the interval at which the script reports progress. */
@@ -35,7 +35,9 @@ public final class ServerLog {
 
     private static final Duration DISK_INTERVAL = Duration.ofMinutes(5);
     private static final Duration SUSPECT_DISK_INTERVAL = Duration.ofSeconds(25);
-    /** Roughly the number of lines that fit in the byte limit, which would otherwise cut off the newest lines. */
+    /**
+     * Roughly the number of lines that fit in the byte limit. With more lines, the limit would cut off the newest ones.
+     */
     private static final int DISK_LINES = 3000;
 
     private static final int RECENT_LINES = 500;
@@ -46,24 +48,24 @@ public final class ServerLog {
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final ThrottledLookup<Recent> recent;
-    private final ThrottledLookup<DiskReading> disks;
+    private final ThrottledLookup<Recent> recentLogs;
+    private final ThrottledLookup<DiskReading> diskReadings;
 
     public ServerLog(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
-        this.recent = new ThrottledLookup<>(clock);
-        this.disks = new ThrottledLookup<>(clock, DISK_INTERVAL);
+        this.recentLogs = new ThrottledLookup<>(clock);
+        this.diskReadings = new ThrottledLookup<>(clock, DISK_INTERVAL);
     }
 
     /**
      * Returns how many bytes the server has transferred since it started; empty if it is serving, not running, or
      * transferring nothing.
      */
-    Optional<Long> moved(Pod pod, PodPhase phase, Server server) {
+    Optional<Long> transferredBytes(Pod pod, PodPhase phase, Server server) {
         return server.isUnknown()
                 ? Optional.empty()
-                : recent(pod, phase, server).flatMap(Recent::moved);
+                : readRecentLog(pod, phase, server).flatMap(Recent::moved);
     }
 
     /**
@@ -71,7 +73,7 @@ public final class ServerLog {
      * server that responds has loaded its data, so the termination message is then outdated.
      */
     Optional<Diagnosis> diagnosis(Pod pod, PodPhase phase, Server server) {
-        return recent(pod, phase, server).flatMap(Recent::diagnosis).or(() -> PodPhase.terminationMessage(pod)
+        return readRecentLog(pod, phase, server).flatMap(Recent::diagnosis).or(() -> PodPhase.terminationMessage(pod)
                 .filter(message -> !server.isServing() && !server.isNotServing())
                 .flatMap(message -> Diagnosis.ofExit(message, new PodCommands(pod))));
     }
@@ -84,7 +86,7 @@ public final class ServerLog {
     boolean isUnresponsive(Pod pod, PodPhase phase, Server server) {
         return server.timedOut()
                 && PodPhase.failsProbe(pod)
-                && recent(pod, phase, server)
+                && readRecentLog(pod, phase, server)
                         .filter(log -> log.moved().isEmpty() && log.diagnosis().isEmpty())
                         .filter(log -> log.silent() || server.failedWith(Server.Failure.NO_RESPONSE))
                         .isPresent();
@@ -98,38 +100,43 @@ public final class ServerLog {
     /** What the last lines of a log reveal. */
     private record Recent(Optional<Long> moved, Optional<Diagnosis> diagnosis, boolean silent) {}
 
-    private Optional<Recent> recent(Pod pod, PodPhase phase, Server server) {
-        return phase.phase() == Phase.RUNNING && !server.isServing() && isLate(pod)
-                ? recent.ask(pod.getMetadata().getUid(), () -> read(pod, RECENT_SECONDS, "&tailLines=" + RECENT_LINES)
-                        .map(log -> new Recent(moved(log), Diagnosis.ofSync(log, new PodCommands(pod)), isSilent(log))))
+    private Optional<Recent> readRecentLog(Pod pod, PodPhase phase, Server server) {
+        return phase.phase() == Phase.RUNNING && !server.isServing() && isUnreadyPastGracePeriod(pod)
+                ? recentLogs.ask(pod.getMetadata().getUid(), () -> readLog(
+                                pod, RECENT_SECONDS, "&tailLines=" + RECENT_LINES)
+                        .map(log -> new Recent(
+                                transferredBytes(log), Diagnosis.ofSync(log, new PodCommands(pod)), isSilent(log))))
                 : Optional.empty();
     }
 
     /**
-     * Returns how full and how slow a pod's volumes are. If the log cannot be read, the previous report stands.
+     * Returns how full and how slow a pod's volumes are. If the log cannot be read, the previous report is returned.
      *
-     * @param suspect whether a finding points to the disk, so that the log is worth reading often
-     * @param mayBeFilling whether the server's files are large enough for frequent reads, which matters only while it
-     *     receives writes
+     * @param hasDiskSymptoms whether a finding points to the disk, so that the log is worth reading often
+     * @param isPossiblyFilling whether the server's files are large enough to justify frequent reads while it is receiving
+     *     writes
      */
-    DiskReport diskReport(Pod pod, PodPhase phase, Server server, boolean suspect, boolean mayBeFilling) {
+    DiskReport diskReport(Pod pod, PodPhase phase, Server server, boolean hasDiskSymptoms, boolean isPossiblyFilling) {
         if (phase.phase() != Phase.RUNNING) {
             return DiskReport.NOTHING;
         }
         String uid = pod.getMetadata().getUid();
         long zxid = server.serving().map(Server.Serving::zxid).orElse(0L);
-        Optional<DiskReading> last = disks.last(uid);
-        Supplier<Optional<DiskReading>> next =
-                () -> read(pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
-                        .map(log -> new DiskReading(
-                                DiskReport.parse(log),
-                                zxid,
-                                last.filter(before -> before.zxid() == zxid).isPresent()))
-                        .or(() -> last);
-        boolean isIdle =
-                last.filter(before -> before.idle() && before.zxid() == zxid).isPresent();
-        boolean isUrgent = suspect || isLate(pod) || (mayBeFilling && !isIdle);
-        return (isUrgent ? disks.ask(uid, next, SUSPECT_DISK_INTERVAL) : disks.ask(uid, next))
+        Optional<DiskReading> lastReading = diskReadings.last(uid);
+        Supplier<Optional<DiskReading>> nextReading = () -> readLog(
+                        pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
+                .map(log -> new DiskReading(
+                        DiskReport.parse(log),
+                        zxid,
+                        lastReading.filter(reading -> reading.zxid() == zxid).isPresent()))
+                .or(() -> lastReading);
+        boolean isIdle = lastReading
+                .filter(reading -> reading.idle() && reading.zxid() == zxid)
+                .isPresent();
+        boolean isUrgent = hasDiskSymptoms || isUnreadyPastGracePeriod(pod) || (isPossiblyFilling && !isIdle);
+        return (isUrgent
+                        ? diskReadings.ask(uid, nextReading, SUSPECT_DISK_INTERVAL)
+                        : diskReadings.ask(uid, nextReading))
                 .map(DiskReading::report)
                 .orElse(DiskReport.NOTHING);
     }
@@ -142,30 +149,30 @@ public final class ServerLog {
     private record DiskReading(DiskReport report, long zxid, boolean idle) {}
 
     /** Returns the latest byte count in the log; empty if the log contains none. */
-    static Optional<Long> moved(String log) {
-        Matcher matcher = MOVED.matcher(log);
-        Optional<Long> newest = Optional.empty();
+    static Optional<Long> transferredBytes(String log) {
+        Matcher matcher = TRANSFER_PROGRESS.matcher(log);
+        Optional<Long> latestCount = Optional.empty();
         while (matcher.find()) {
-            newest = Optional.of(Long.valueOf(matcher.group(1)));
+            latestCount = Optional.of(Long.valueOf(matcher.group(1)));
         }
-        return newest;
+        return latestCount;
     }
 
-    private boolean isLate(Pod pod) {
+    private boolean isUnreadyPastGracePeriod(Pod pod) {
         return PodPhase.readiness(pod)
                 .filter(condition -> condition.getStatus().equals("False"))
                 .map(condition -> Instant.parse(condition.getLastTransitionTime()))
-                .filter(unready -> clock.instant().isAfter(unready.plus(GRACE_PERIOD)))
+                .filter(unreadySince -> clock.instant().isAfter(unreadySince.plus(GRACE_PERIOD)))
                 .isPresent();
     }
 
     /**
-     * Returns empty if a previous owner started the server, or if the log cannot be read, which must not abort the
-     * observation.
+     * Reads the log. Returns empty if a previous owner started the server, or if the read fails, because that must not
+     * abort the observation.
      */
-    private Optional<String> read(Pod running, long seconds, String lines) {
-        ObjectMeta pod = running.getMetadata();
-        if (running.getStatus().getContainerStatuses().stream()
+    private Optional<String> readLog(Pod runningPod, long seconds, String tailParameter) {
+        ObjectMeta pod = runningPod.getMetadata();
+        if (runningPod.getStatus().getContainerStatuses().stream()
                 .noneMatch(container -> container.getName().equals(PodPhase.SERVER))) {
             return Optional.empty();
         }
@@ -173,7 +180,7 @@ public final class ServerLog {
             // The client's own method waits until the pod is ready, but the log is often needed precisely because it is
             // not.
             return Optional.ofNullable(
-                    client.raw(LOG_PATH.formatted(pod.getNamespace(), pod.getName(), seconds) + lines));
+                    client.raw(LOG_PATH.formatted(pod.getNamespace(), pod.getName(), seconds) + tailParameter));
         } catch (KubernetesClientException e) {
             LogEntry.of("cannot read the server log")
                     .with(LogKey.POD, pod.getNamespace() + "/" + pod.getName())

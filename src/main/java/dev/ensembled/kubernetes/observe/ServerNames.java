@@ -31,7 +31,7 @@ public final class ServerNames {
     /**
      * Looking up a name before it is published would put a negative entry in the DNS caches that the peers also use.
      */
-    private static final Duration PUBLISHED_AFTER = Duration.ofSeconds(30);
+    private static final Duration PUBLICATION_DELAY = Duration.ofSeconds(30);
 
     private static final int THREADS = 8;
     private static final int MAX_QUEUED = 10_000;
@@ -39,25 +39,26 @@ public final class ServerNames {
     private final Optional<Predicate<String>> resolver;
     private final Duration deadline;
     private final Clock clock;
-    private final Set<String> resolvedOnce = ConcurrentHashMap.newKeySet();
-    private final ThrottledLookup<Set<String>> recent;
+    private final Set<String> resolvableEnsembles = ConcurrentHashMap.newKeySet();
+    private final ThrottledLookup<Set<String>> recentLookups;
     /**
      * Lookups run on separate threads: they cannot be interrupted, and may take the resolver's timeout for every search
      * domain.
      */
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             1,
             TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(MAX_QUEUED),
-            ServerNames::thread,
+            ServerNames::newThread,
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
     /** Uses the system's resolver if the daemon runs in a pod. Outside a cluster, no names are looked up. */
     public ServerNames(Clock clock) {
         this(
-                Optional.ofNullable(System.getenv("KUBERNETES_SERVICE_HOST")).map(inPod -> ServerNames::resolves),
+                Optional.ofNullable(System.getenv("KUBERNETES_SERVICE_HOST"))
+                        .map(serviceHost -> ServerNames::isResolvable),
                 DEADLINE,
                 clock);
     }
@@ -66,8 +67,8 @@ public final class ServerNames {
         this.resolver = resolver;
         this.deadline = deadline;
         this.clock = clock;
-        this.recent = new ThrottledLookup<>(clock);
-        threads.allowCoreThreadTimeOut(true);
+        this.recentLookups = new ThrottledLookup<>(clock);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -84,8 +85,8 @@ public final class ServerNames {
             return Set.of();
         }
         String ensemble = names.id().toString();
-        if (!resolvedOnce.contains(ensemble)) {
-            recent.ask("first/" + ensemble, () -> tryInBackground(ensemble, hosts.get(0)));
+        if (!resolvableEnsembles.contains(ensemble)) {
+            recentLookups.ask("first/" + ensemble, () -> tryInBackground(ensemble, hosts.get(0)));
             return Set.of();
         }
         if (mode == ReadMode.FRESH) {
@@ -93,14 +94,14 @@ public final class ServerNames {
         }
         return pods.stream().allMatch(PodPhase::isReady)
                 ? Set.of()
-                : recent.ask(ensemble, () -> Optional.of(lookUp(hosts))).orElseThrow();
+                : recentLookups.ask(ensemble, () -> Optional.of(lookUp(hosts))).orElseThrow();
     }
 
     private boolean isPublished(Pod pod) {
-        Instant published =
-                Instant.parse(pod.getMetadata().getCreationTimestamp()).plus(PUBLISHED_AFTER);
+        Instant publicationTime =
+                Instant.parse(pod.getMetadata().getCreationTimestamp()).plus(PUBLICATION_DELAY);
         return PodPhase.isReady(pod)
-                || (clock.instant().isAfter(published)
+                || (clock.instant().isAfter(publicationTime)
                         && PodPhase.of(pod, clock.instant()).phase() == Phase.RUNNING);
     }
 
@@ -109,22 +110,22 @@ public final class ServerNames {
      * cycle.
      */
     private Optional<Set<String>> tryInBackground(String ensemble, String host) {
-        threads.execute(() -> {
+        executor.execute(() -> {
             if (resolver.orElseThrow().test(host)) {
-                resolvedOnce.add(ensemble);
+                resolvableEnsembles.add(ensemble);
             }
         });
         return Optional.empty();
     }
 
     private Set<String> lookUp(List<String> hosts) {
-        Set<String> resolved = ConcurrentHashMap.newKeySet();
+        Set<String> resolvedHosts = ConcurrentHashMap.newKeySet();
         try {
-            threads.invokeAll(
+            executor.invokeAll(
                     hosts.stream()
                             .map(host -> Executors.callable(() -> {
                                 if (resolver.orElseThrow().test(host)) {
-                                    resolved.add(host);
+                                    resolvedHosts.add(host);
                                 }
                             }))
                             .toList(),
@@ -133,10 +134,10 @@ public final class ServerNames {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return hosts.stream().filter(host -> !resolved.contains(host)).collect(Collectors.toUnmodifiableSet());
+        return hosts.stream().filter(host -> !resolvedHosts.contains(host)).collect(Collectors.toUnmodifiableSet());
     }
 
-    private static boolean resolves(String host) {
+    private static boolean isResolvable(String host) {
         try {
             return InetAddress.getAllByName(host).length > 0;
         } catch (UnknownHostException e) {
@@ -144,8 +145,8 @@ public final class ServerNames {
         }
     }
 
-    private static Thread thread(Runnable lookups) {
-        Thread thread = new Thread(lookups, "server-names");
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "server-names");
         thread.setDaemon(true);
         return thread;
     }

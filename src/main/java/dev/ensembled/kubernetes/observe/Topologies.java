@@ -58,12 +58,12 @@ public final class Topologies {
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final ReentrantLock listing = new ReentrantLock();
+    private final ReentrantLock listLock = new ReentrantLock();
 
     /** Keyed by PersistentVolume name. */
     private final PerEnsemble<Map<String, KnownVolume>> volumes;
 
-    private volatile ClusterNodes latest = new ClusterNodes(Instant.EPOCH, List.of());
+    private volatile ClusterNodes latestSnapshot = new ClusterNodes(Instant.EPOCH, List.of());
 
     /**
      * The retained fields of a PersistentVolume.
@@ -81,82 +81,91 @@ public final class Topologies {
     }
 
     /** Returns the observation with its topology, and with the zones of its pods. */
-    public Observed addTo(Desired desired, Observed observed, ObjectNames names, EnsembleObjects live, ReadMode mode) {
-        if (live.statefulSet().isEmpty() || (live.pods().isEmpty() && !isRestoring(observed))) {
+    public Observed addTo(
+            Desired desired, Observed observed, ObjectNames names, EnsembleObjects liveObjects, ReadMode mode) {
+        if (liveObjects.statefulSet().isEmpty() || (liveObjects.pods().isEmpty() && !isRestoring(observed))) {
             return observed;
         }
-        boolean onNewNode = observed.members().stream()
+        boolean hasUnknownNode = observed.members().stream()
                 .flatMap(member -> member.instance().flatMap(Instance::location).stream())
-                .anyMatch(node -> latest.find(node).isEmpty());
+                .anyMatch(node -> latestSnapshot.find(node).isEmpty());
         Duration idleInterval = Rebalancing.awaitsNode(observed.status()) ? AWAITING_NODE_INTERVAL : IDLE_INTERVAL;
-        ClusterNodes nodes = recent(
-                onNewNode || isNeeded(desired, withNodes(observed, live, latest)) ? ACTIVE_INTERVAL : idleInterval);
-        Observed placed = withNodes(observed, live, nodes);
-        if (!isNeeded(desired, placed)) {
+        ClusterNodes nodes = recentSnapshot(
+                hasUnknownNode || isTopologyNeeded(desired, withNodes(observed, liveObjects, latestSnapshot))
+                        ? ACTIVE_INTERVAL
+                        : idleInterval);
+        Observed observedWithNodes = withNodes(observed, liveObjects, nodes);
+        if (!isTopologyNeeded(desired, observedWithNodes)) {
             volumes.remove(names.id());
-            return placed;
+            return observedWithNodes;
         }
-        Observed cached = withVolumes(placed, names, live, nodes);
+        Observed cachedObservation = withVolumes(observedWithNodes, names, liveObjects, nodes);
         // Other disruptive steps do not depend on nodes, and must not wait for a node list.
         if (mode == ReadMode.FRESH
-                && (!cached.topology().lost().isEmpty() || Rebalancing.isDue(desired, cached, clock.instant()))) {
-            ClusterNodes fresh = list();
-            return withVolumes(withNodes(observed, live, fresh), names, live, fresh);
+                && (!cachedObservation.topology().lost().isEmpty()
+                        || Rebalancing.isDue(desired, cachedObservation, clock.instant()))) {
+            ClusterNodes freshNodes = listNodes();
+            return withVolumes(withNodes(observed, liveObjects, freshNodes), names, liveObjects, freshNodes);
         }
-        return cached;
+        return cachedObservation;
     }
 
-    private static Observed withNodes(Observed observed, EnsembleObjects live, ClusterNodes nodes) {
-        PodSpec pod = live.statefulSet().orElseThrow().getSpec().getTemplate().getSpec();
+    private static Observed withNodes(Observed observed, EnsembleObjects liveObjects, ClusterNodes nodes) {
+        PodSpec pod =
+                liveObjects.statefulSet().orElseThrow().getSpec().getTemplate().getSpec();
         return observed.withMembers(withZones(observed.members(), nodes))
-                .withTopology(
-                        new Topology(nodes.suitableFor(pod), Map.of(), Map.of(), Map.of(), nodes.removedFor(pod)));
+                .withTopology(new Topology(
+                        nodes.findSuitableNodes(pod), Map.of(), Map.of(), Map.of(), nodes.findRemovedNodes(pod)));
     }
 
-    private Observed withVolumes(Observed placed, ObjectNames names, EnsembleObjects live, ClusterNodes nodes) {
-        Map<Integer, Set<String>> reachable = new HashMap<>();
-        Map<String, String> local = new HashMap<>();
-        Map<String, LostNode> lost = new HashMap<>();
-        Map<String, KnownVolume> known = new HashMap<>();
-        for (Member member : nodes.size() > 0 ? placed.members() : List.<Member>of()) {
-            List<PersistentVolumeClaim> claims = claimsOf(member, names, live);
-            List<KnownVolume> read = new ArrayList<>();
+    private Observed withVolumes(
+            Observed observedWithNodes, ObjectNames names, EnsembleObjects liveObjects, ClusterNodes nodes) {
+        Map<Integer, Set<String>> reachableNodes = new HashMap<>();
+        Map<String, String> boundNodes = new HashMap<>();
+        Map<String, LostNode> lostNodes = new HashMap<>();
+        Map<String, KnownVolume> knownVolumes = new HashMap<>();
+        for (Member member : nodes.size() > 0 ? observedWithNodes.members() : List.<Member>of()) {
+            List<PersistentVolumeClaim> claims = claimsOf(member, names, liveObjects);
+            List<KnownVolume> memberVolumes = new ArrayList<>();
             for (PersistentVolumeClaim claim : claims) {
-                volume(names, claim, isUnschedulable(member) || isRestoring(placed), nodes)
+                lookUpVolume(names, claim, isUnschedulable(member) || isRestoring(observedWithNodes), nodes)
                         .ifPresent(volume -> {
-                            read.add(volume);
-                            known.put(claim.getSpec().getVolumeName(), volume);
+                            memberVolumes.add(volume);
+                            knownVolumes.put(claim.getSpec().getVolumeName(), volume);
                             volume.affinity()
-                                    .flatMap(ClusterNodes::nodeOf)
+                                    .flatMap(ClusterNodes::findBoundNode)
                                     .ifPresent(node ->
-                                            local.put(claim.getMetadata().getName(), node));
+                                            boundNodes.put(claim.getMetadata().getName(), node));
                             volume.lost()
-                                    .ifPresent(
-                                            node -> lost.put(claim.getMetadata().getName(), node));
+                                    .ifPresent(node ->
+                                            lostNodes.put(claim.getMetadata().getName(), node));
                         });
             }
-            if (!read.isEmpty() && read.size() == claims.size() && read.stream().allMatch(KnownVolume::movable)) {
-                reachable.put(
+            if (!memberVolumes.isEmpty()
+                    && memberVolumes.size() == claims.size()
+                    && memberVolumes.stream().allMatch(KnownVolume::movable)) {
+                reachableNodes.put(
                         member.id(),
-                        nodes.reachableWith(read.stream()
+                        nodes.findReachableNodes(memberVolumes.stream()
                                 .flatMap(volume -> volume.affinity().stream())
                                 .toList()));
             }
         }
-        volumes.put(names.id(), known);
-        return placed.withTopology(new Topology(
-                placed.topology().nodes(),
-                reachable,
-                local,
-                lost,
-                placed.topology().removed()));
+        volumes.put(names.id(), knownVolumes);
+        return observedWithNodes.withTopology(new Topology(
+                observedWithNodes.topology().nodes(),
+                reachableNodes,
+                boundNodes,
+                lostNodes,
+                observedWithNodes.topology().removed()));
     }
 
-    private static List<PersistentVolumeClaim> claimsOf(Member member, ObjectNames names, EnsembleObjects live) {
-        boolean hasLog = ObjectShapes.hasLogTemplate(names, live.statefulSet().orElseThrow());
-        return live.claims().stream()
+    private static List<PersistentVolumeClaim> claimsOf(Member member, ObjectNames names, EnsembleObjects liveObjects) {
+        boolean hasLog =
+                ObjectShapes.hasLogTemplate(names, liveObjects.statefulSet().orElseThrow());
+        return liveObjects.claims().stream()
                 .filter(claim -> names.claim(claim.getMetadata().getName())
-                        .filter(place -> place.member() == member.id() && (hasLog || !place.isLogVolume()))
+                        .filter(claimName -> claimName.member() == member.id() && (hasLog || !claimName.isLogVolume()))
                         .isPresent())
                 .toList();
     }
@@ -176,11 +185,11 @@ public final class Topologies {
                 .toList();
     }
 
-    private boolean isNeeded(Desired desired, Observed placed) {
-        return placed.members().stream().anyMatch(Topologies::isUnschedulable)
+    private boolean isTopologyNeeded(Desired desired, Observed observedWithNodes) {
+        return observedWithNodes.members().stream().anyMatch(Topologies::isUnschedulable)
                 || desired.spec().stopped()
-                || isRestoring(placed)
-                || Rebalancing.couldHelp(desired, placed, clock.instant());
+                || isRestoring(observedWithNodes)
+                || Rebalancing.couldHelp(desired, observedWithNodes, clock.instant());
     }
 
     private static boolean isRestoring(Observed observed) {
@@ -194,26 +203,27 @@ public final class Topologies {
     }
 
     /** A volume's node affinity is immutable, so it is read only once. */
-    private Optional<KnownVolume> volume(
+    private Optional<KnownVolume> lookUpVolume(
             ObjectNames names, PersistentVolumeClaim claim, boolean isUnused, ClusterNodes nodes) {
         return Optional.ofNullable(claim.getSpec().getVolumeName())
                 .flatMap(name -> Optional.ofNullable(
                                 volumes.getOrDefault(names.id(), Map.of()).get(name))
-                        .or(() -> read(name)))
-                .map(before -> new KnownVolume(
-                        before.affinity(),
-                        before.movable(),
-                        before.affinity()
+                        .or(() -> readVolume(name)))
+                .map(knownVolume -> new KnownVolume(
+                        knownVolume.affinity(),
+                        knownVolume.movable(),
+                        knownVolume
+                                .affinity()
                                 .filter(affinity -> isUnused)
-                                .flatMap(nodes::missingNodeOf)
-                                .map(node -> before.lost().orElseGet(() -> new LostNode(node, nextSecond())))));
+                                .flatMap(nodes::findMissingNode)
+                                .map(node -> knownVolume.lost().orElseGet(() -> new LostNode(node, nextSecond())))));
     }
 
     private Instant nextSecond() {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     }
 
-    private Optional<KnownVolume> read(String name) {
+    private Optional<KnownVolume> readVolume(String name) {
         try {
             return Optional.ofNullable(client.persistentVolumes().withName(name).get())
                     .map(PersistentVolume::getSpec)
@@ -231,21 +241,22 @@ public final class Topologies {
      * Returns a recent snapshot. While one thread lists the nodes of a large cluster, the others use the previous
      * snapshot.
      */
-    private ClusterNodes recent(Duration interval) {
-        Duration maxAge =
-                latest.size() == 0 ? RETRY_INTERVAL : interval.plus(INTERVAL_PER_NODE.multipliedBy(latest.size()));
-        boolean isFirst = latest.listed().equals(Instant.EPOCH);
-        if (clock.instant().isBefore(latest.listed().plus(maxAge)) || (listing.isLocked() && !isFirst)) {
-            return latest;
+    private ClusterNodes recentSnapshot(Duration interval) {
+        Duration maxAge = latestSnapshot.size() == 0
+                ? RETRY_INTERVAL
+                : interval.plus(INTERVAL_PER_NODE.multipliedBy(latestSnapshot.size()));
+        boolean isFirst = latestSnapshot.listedAt().equals(Instant.EPOCH);
+        if (clock.instant().isBefore(latestSnapshot.listedAt().plus(maxAge)) || (listLock.isLocked() && !isFirst)) {
+            return latestSnapshot;
         }
-        listing.lock();
+        listLock.lock();
         try {
-            if (!clock.instant().isBefore(latest.listed().plus(maxAge))) {
-                list();
+            if (!clock.instant().isBefore(latestSnapshot.listedAt().plus(maxAge))) {
+                listNodes();
             }
-            return latest;
+            return latestSnapshot;
         } finally {
-            listing.unlock();
+            listLock.unlock();
         }
     }
 
@@ -253,30 +264,31 @@ public final class Topologies {
      * Lists the nodes, and returns an empty snapshot on failure. After a transient failure, cached observations keep
      * using the last snapshot.
      */
-    private ClusterNodes list() {
+    private ClusterNodes listNodes() {
         Instant now = clock.instant();
-        listing.lock();
+        listLock.lock();
         try {
             List<ClusterNodes.Entry> entries = new ArrayList<>();
-            String next = null;
+            String continueToken = null;
             do {
                 NodeList page = client.nodes()
                         .list(new ListOptionsBuilder()
                                 .withLimit(PAGE_SIZE)
-                                .withContinue(next)
+                                .withContinue(continueToken)
                                 .build());
-                page.getItems().forEach(node -> entries.add(latest.next(node, now)));
-                next = page.getMetadata().getContinue();
-            } while (next != null && !next.isEmpty());
-            latest = latest.followedBy(entries, now);
-            return latest;
+                page.getItems().forEach(node -> entries.add(latestSnapshot.createEntry(node, now)));
+                continueToken = page.getMetadata().getContinue();
+            } while (continueToken != null && !continueToken.isEmpty());
+            latestSnapshot = latestSnapshot.nextSnapshot(entries, now);
+            return latestSnapshot;
         } catch (KubernetesClientException e) {
             logFailure(e);
-            ClusterNodes none = new ClusterNodes(now, List.of());
-            latest = e.getCode() == HttpURLConnection.HTTP_FORBIDDEN ? none : latest.keptAt(now);
-            return none;
+            ClusterNodes emptySnapshot = new ClusterNodes(now, List.of());
+            latestSnapshot =
+                    e.getCode() == HttpURLConnection.HTTP_FORBIDDEN ? emptySnapshot : latestSnapshot.withTimestamp(now);
+            return emptySnapshot;
         } finally {
-            listing.unlock();
+            listLock.unlock();
         }
     }
 

@@ -30,26 +30,26 @@ public final class Volumes {
     private static final Duration ONLINE_RESIZE_TIMEOUT = Duration.ofMinutes(2);
 
     /** The conditions with which Kubernetes 1.34 reports resize failures in the storage backend and on the node. */
-    private static final Set<String> FAILURES = Set.of("ControllerResizeError", "NodeResizeError");
+    private static final Set<String> RESIZE_FAILURES = Set.of("ControllerResizeError", "NodeResizeError");
 
     private Volumes() {}
 
     /**
      * Returns an ensemble's volumes.
      *
-     * @param templates the StatefulSet whose claim templates future PVCs are created from
+     * @param statefulSet the StatefulSet whose claim templates future PVCs are created from
      */
     public static List<Volume> of(
-            ObjectNames names, List<PersistentVolumeClaim> claims, Optional<StatefulSet> templates, Instant now) {
-        boolean hasLog = templates
+            ObjectNames names, List<PersistentVolumeClaim> claims, Optional<StatefulSet> statefulSet, Instant now) {
+        boolean hasLog = statefulSet
                 .filter(set -> !ObjectShapes.hasLogTemplate(names, set))
                 .isEmpty();
         return claims.stream()
                 .flatMap(claim -> names.claim(claim.getMetadata().getName()).stream()
                         // After the transaction log has moved away, its PVCs are kept but belong to no server.
-                        .filter(place -> hasLog || !place.isLogVolume())
-                        .map(place -> volume(claim, place.template(), place.member(), now)
-                                .from(origin(claim, templates))))
+                        .filter(claimName -> hasLog || !claimName.isLogVolume())
+                        .map(claimName -> toVolume(claim, claimName.template(), claimName.member(), now)
+                                .from(origin(claim, statefulSet))))
                 .sorted(Comparator.comparing(Volume::member).thenComparing(Volume::template))
                 .toList();
     }
@@ -59,20 +59,22 @@ public final class Volumes {
         return claim.getStatus() == null ? 0 : bytes(claim.getStatus().getCapacity());
     }
 
-    static Origin origin(PersistentVolumeClaim claim, Optional<StatefulSet> templates) {
+    static Origin origin(PersistentVolumeClaim claim, Optional<StatefulSet> statefulSet) {
         if (claim.getMetadata().getDeletionTimestamp() != null) {
             return Origin.DELETED;
         }
-        return templates.filter(set -> created(claim).isBefore(created(set))).isPresent()
+        return statefulSet
+                        .filter(set -> creationTime(claim).isBefore(creationTime(set)))
+                        .isPresent()
                 ? Origin.FORMER
                 : Origin.PRESENT;
     }
 
-    private static Instant created(HasMetadata object) {
+    private static Instant creationTime(HasMetadata object) {
         return Instant.parse(object.getMetadata().getCreationTimestamp());
     }
 
-    /** Whether a PVC is unbound, and asks for neither a preselected volume nor a data source such as a snapshot. */
+    /** Whether a PVC is unbound, and requests neither a preselected volume nor a data source such as a snapshot. */
     public static boolean isEmpty(PersistentVolumeClaim claim) {
         PersistentVolumeClaimSpec spec = claim.getSpec();
         return spec.getVolumeName() == null
@@ -92,16 +94,16 @@ public final class Volumes {
         return storage == null ? 0 : Quantity.getAmountInBytes(storage).longValue();
     }
 
-    private static Volume volume(PersistentVolumeClaim claim, String template, int member, Instant now) {
+    private static Volume toVolume(PersistentVolumeClaim claim, String template, int member, Instant now) {
         PersistentVolumeClaimStatus status =
                 Objects.requireNonNullElseGet(claim.getStatus(), PersistentVolumeClaimStatus::new);
-        Optional<Instant> resizeOverdueSince = conditions(status, Set.of("FileSystemResizePending"))
+        Optional<Instant> resizeOverdueSince = trueConditions(status, Set.of("FileSystemResizePending"))
                 .filter(condition -> condition.getLastTransitionTime() != null)
                 .map(condition ->
                         Instant.parse(condition.getLastTransitionTime()).plus(ONLINE_RESIZE_TIMEOUT))
                 .filter(now::isAfter)
                 .findFirst();
-        String failure = conditions(status, FAILURES)
+        String failure = trueConditions(status, RESIZE_FAILURES)
                 .map(condition -> condition.getType() + " (" + condition.getMessage() + ")")
                 .collect(joining(", "));
         return new Volume(
@@ -116,7 +118,7 @@ public final class Volumes {
                 Origin.PRESENT);
     }
 
-    private static Stream<PersistentVolumeClaimCondition> conditions(
+    private static Stream<PersistentVolumeClaimCondition> trueConditions(
             PersistentVolumeClaimStatus status, Set<String> types) {
         return status.getConditions().stream()
                 .filter(condition -> types.contains(condition.getType()))

@@ -31,10 +31,11 @@ public record Workload(
 
     /** Returns the uses for which the servers have certificates. */
     public Set<CertificateUse> certificates() {
-        Stream<ObjectMeta> servers = set.map(
-                        found -> Stream.of(found.getSpec().getTemplate().getMetadata()))
+        Stream<ObjectMeta> podMetadata = set.map(statefulSet ->
+                        Stream.of(statefulSet.getSpec().getTemplate().getMetadata()))
                 .orElseGet(() -> pods.get().stream().map(Pod::getMetadata));
-        return servers.flatMap(server -> CertificateUse.of(Aspects.of(server.getAnnotations())).stream())
+        return podMetadata
+                .flatMap(metadata -> CertificateUse.of(Aspects.of(metadata.getAnnotations())).stream())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -47,7 +48,8 @@ public record Workload(
 
     /** Returns the fingerprint of the servers' users; empty if they have none. */
     public Optional<String> users() {
-        return set.map(found -> found.getSpec().getTemplate().getMetadata().getAnnotations())
+        return set.map(statefulSet ->
+                        statefulSet.getSpec().getTemplate().getMetadata().getAnnotations())
                 .flatMap(annotations -> SaslUsers.fingerprint(Aspects.of(annotations)));
     }
 }

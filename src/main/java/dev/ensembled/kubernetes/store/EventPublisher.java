@@ -36,13 +36,13 @@ final class EventPublisher {
     private final KubernetesClient client;
     private final Resources resources;
     private final Clock clock;
-    private final RecentEvents recent;
-    private final Map<Key, Counted> counted = new LinkedHashMap<>();
+    private final RecentEvents recentEvents;
+    private final Map<Key, Counted> trackedEvents = new LinkedHashMap<>();
 
-    EventPublisher(KubernetesClient client, Resources resources, RecentEvents recent, Clock clock) {
+    EventPublisher(KubernetesClient client, Resources resources, RecentEvents recentEvents, Clock clock) {
         this.client = client;
         this.resources = resources;
-        this.recent = recent;
+        this.recentEvents = recentEvents;
         this.clock = clock;
     }
 
@@ -53,11 +53,11 @@ final class EventPublisher {
 
     /** Returns the latest events since the daemon started, whether or not they could be written. */
     RecentEvents recent() {
-        return recent;
+        return recentEvents;
     }
 
     void publish(EnsembleId id, EnsembleEvent event) {
-        recent.add(id, new RecentEvents.Published(clock.instant(), event));
+        recentEvents.add(id, new RecentEvents.Published(clock.instant(), event));
         try {
             resources.get(id).ifPresent(resource -> write(id, resource, event));
         } catch (KubernetesClientException e) {
@@ -73,29 +73,29 @@ final class EventPublisher {
     private void write(EnsembleId id, GenericKubernetesResource resource, EnsembleEvent event) {
         Key key = new Key(resource.getMetadata().getUid(), event);
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        Counted before = take(key, now);
-        remember(key, before == null ? create(id, resource, event, now) : repeat(id, before, now));
+        Counted previousEvent = removeTracked(key, now);
+        track(key, previousEvent == null ? create(id, resource, event, now) : incrementCount(id, previousEvent, now));
     }
 
     /**
      * Removes and returns the Event to increment. If the increment fails, for example because the Event was deleted,
      * the next occurrence creates a new Event.
      */
-    private synchronized Counted take(Key key, Instant now) {
-        counted.values().removeIf(event -> event.first().isBefore(now.minus(RETENTION)));
-        return counted.remove(key);
+    private synchronized Counted removeTracked(Key key, Instant now) {
+        trackedEvents.values().removeIf(event -> event.first().isBefore(now.minus(RETENTION)));
+        return trackedEvents.remove(key);
     }
 
-    private synchronized void remember(Key key, Counted event) {
-        counted.put(key, event);
-        counted.keySet().stream()
-                .limit(Math.max(0, counted.size() - MAX_TRACKED))
+    private synchronized void track(Key key, Counted event) {
+        trackedEvents.put(key, event);
+        trackedEvents.keySet().stream()
+                .limit(Math.max(0, trackedEvents.size() - MAX_TRACKED))
                 .toList()
-                .forEach(counted::remove);
+                .forEach(trackedEvents::remove);
     }
 
     private Counted create(EnsembleId id, GenericKubernetesResource resource, EnsembleEvent event, Instant now) {
-        Event created = client.v1()
+        Event createdEvent = client.v1()
                 .events()
                 .inNamespace(id.namespace())
                 .resource(new EventBuilder()
@@ -123,18 +123,18 @@ final class EventPublisher {
                         .withCount(1)
                         .build())
                 .create();
-        return new Counted(created.getMetadata().getName(), 1, now);
+        return new Counted(createdEvent.getMetadata().getName(), 1, now);
     }
 
-    private Counted repeat(EnsembleId id, Counted before, Instant now) {
-        int count = before.count() + 1;
+    private Counted incrementCount(EnsembleId id, Counted previousEvent, Instant now) {
+        int count = previousEvent.count() + 1;
         client.v1()
                 .events()
                 .inNamespace(id.namespace())
-                .withName(before.name())
+                .withName(previousEvent.name())
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"count\":" + count + ",\"lastTimestamp\":\"" + now + "\"}");
-        return new Counted(before.name(), count, before.first());
+        return new Counted(previousEvent.name(), count, previousEvent.first());
     }
 }

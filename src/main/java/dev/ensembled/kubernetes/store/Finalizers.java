@@ -36,12 +36,12 @@ final class Finalizers {
     private final Resources resources;
     private final Set<String> namespaces;
     /** The resources that had the finalizer when they were last observed. */
-    private final Set<EnsembleId> finalized = new HashSet<>();
+    private final Set<EnsembleId> resourcesWithFinalizer = new HashSet<>();
     /**
-     * The namespaces whose RoleBinding may need an update. Initially all, because the previous daemon may have stopped
-     * halfway.
+     * The namespaces whose RoleBinding may need an update. Initially this is every namespace, because the previous
+     * daemon may have stopped halfway.
      */
-    private final Set<String> unchecked;
+    private final Set<String> uncheckedNamespaces;
 
     /**
      * Creates an instance that has not checked any RoleBinding yet.
@@ -52,10 +52,10 @@ final class Finalizers {
         this.client = client;
         this.resources = resources;
         this.namespaces = namespaces;
-        this.unchecked = new TreeSet<>(namespaces);
+        this.uncheckedNamespaces = new TreeSet<>(namespaces);
     }
 
-    static boolean isOn(HasMetadata object) {
+    static boolean hasTeardownFinalizer(HasMetadata object) {
         return object.hasFinalizer(Teardown.FINALIZER);
     }
 
@@ -66,23 +66,24 @@ final class Finalizers {
     synchronized GenericKubernetesResource add(GenericKubernetesResource resource, Map<String, ?> metadata) {
         String namespace = resource.getMetadata().getNamespace();
         if (namespaces.contains(namespace)) {
-            unchecked.add(namespace);
-            binding(namespace).ifPresent(binding -> setFinalizer(binding, true));
+            uncheckedNamespaces.add(namespace);
+            readBinding(namespace).ifPresent(binding -> setFinalizer(binding, true));
         }
         Map<String, Object> patch = new TreeMap<>(metadata);
         if (!isTerminating(namespace)) {
-            patch.put("finalizers", finalizers(resource, true));
+            patch.put("finalizers", updatedFinalizers(resource, true));
         }
         return resources.patchMetadata(resource, patch);
     }
 
     void remove(GenericKubernetesResource resource) {
-        resources.patchMetadata(resource, Map.of("finalizers", finalizers(resource, false)));
+        resources.patchMetadata(resource, Map.of("finalizers", updatedFinalizers(resource, false)));
     }
 
     /** Whether a namespace is being deleted; false if the daemon may not read it. */
     boolean isTerminating(String namespace) {
-        return unlessRefused(() -> client.namespaces().withName(namespace).get())
+        return callIgnoringRejection(
+                        () -> client.namespaces().withName(namespace).get())
                 .filter(HasMetadata::isMarkedForDeletion)
                 .isPresent();
     }
@@ -90,27 +91,30 @@ final class Finalizers {
     /** Records whether a resource has the finalizer, whoever added or removed it, and updates the RoleBinding if necessary. */
     synchronized void observe(EnsembleId id, boolean hasFinalizer) {
         String namespace = id.namespace();
-        boolean before = isInUse(namespace);
-        boolean changed = hasFinalizer ? finalized.add(id) : finalized.remove(id);
-        if (changed && before != isInUse(namespace) && namespaces.contains(namespace) && !updateBinding(namespace)) {
-            unchecked.add(namespace);
+        boolean wasInUse = isInUse(namespace);
+        boolean changed = hasFinalizer ? resourcesWithFinalizer.add(id) : resourcesWithFinalizer.remove(id);
+        if (changed && wasInUse != isInUse(namespace) && namespaces.contains(namespace) && !updateBinding(namespace)) {
+            uncheckedNamespaces.add(namespace);
         }
     }
 
     /** Updates the RoleBindings that may be outdated. The next call retries those that fail. */
     synchronized void updateBindings() {
-        unchecked.removeIf(this::updateBinding);
+        uncheckedNamespaces.removeIf(this::updateBinding);
     }
 
-    /** Returns false if the namespace has to be checked again: a missing RoleBinding may be added, and the cache may lag. */
+    /**
+     * Updates a namespace's RoleBinding. Returns false if it has to be checked again, because a missing RoleBinding may
+     * be added later or the cache is lagging.
+     */
     private boolean updateBinding(String namespace) {
         boolean inUse = isInUse(namespace);
         try {
-            Optional<RoleBinding> binding = binding(namespace);
+            Optional<RoleBinding> binding = readBinding(namespace);
             if (binding.isEmpty()) {
                 return !inUse;
             }
-            boolean cacheLags = !inUse && isOn(binding.get()) && isOnAnyResource(namespace);
+            boolean cacheLags = !inUse && hasTeardownFinalizer(binding.get()) && hasResourceWithFinalizer(namespace);
             return !cacheLags && setFinalizer(binding.get(), inUse);
         } catch (RuntimeException e) {
             LogEntry.of("cannot update the RoleBinding, retrying")
@@ -121,21 +125,21 @@ final class Finalizers {
     }
 
     private boolean isInUse(String namespace) {
-        return finalized.stream().anyMatch(id -> id.namespace().equals(namespace));
+        return resourcesWithFinalizer.stream().anyMatch(id -> id.namespace().equals(namespace));
     }
 
-    private boolean isOnAnyResource(String namespace) {
+    private boolean hasResourceWithFinalizer(String namespace) {
         return client
                 .genericKubernetesResources(ClusterCache.RESOURCE)
                 .inNamespace(namespace)
                 .list()
                 .getItems()
                 .stream()
-                .anyMatch(Finalizers::isOn);
+                .anyMatch(Finalizers::hasTeardownFinalizer);
     }
 
-    private Optional<RoleBinding> binding(String namespace) {
-        return unlessRefused(() -> client.rbac()
+    private Optional<RoleBinding> readBinding(String namespace) {
+        return callIgnoringRejection(() -> client.rbac()
                 .roleBindings()
                 .inNamespace(namespace)
                 .withName(BINDING)
@@ -146,19 +150,20 @@ final class Finalizers {
      * Adds or removes the RoleBinding's finalizer. Returns false instead of failing if the API server rejects the
      * change, because a policy against it must not block the removal of ensembles.
      */
-    private boolean setFinalizer(RoleBinding binding, boolean present) {
-        if (isOn(binding) == present) {
+    private boolean setFinalizer(RoleBinding binding, boolean shouldHaveFinalizer) {
+        if (hasTeardownFinalizer(binding) == shouldHaveFinalizer) {
             return true;
         }
         Map<String, Object> metadata = new TreeMap<>(Precondition.metadata(binding));
-        metadata.put("finalizers", finalizers(binding, present));
-        return unlessRefused(() -> MergePatch.apply(client, client.resource(binding), Map.of("metadata", metadata)))
+        metadata.put("finalizers", updatedFinalizers(binding, shouldHaveFinalizer));
+        return callIgnoringRejection(
+                        () -> MergePatch.apply(client, client.resource(binding), Map.of("metadata", metadata)))
                 .isPresent();
     }
 
-    private static Set<String> finalizers(HasMetadata object, boolean withOurs) {
+    private static Set<String> updatedFinalizers(HasMetadata object, boolean includeTeardown) {
         Set<String> finalizers = new TreeSet<>(object.getFinalizers());
-        if (withOurs) {
+        if (includeTeardown) {
             finalizers.add(Teardown.FINALIZER);
         } else {
             finalizers.remove(Teardown.FINALIZER);
@@ -166,7 +171,7 @@ final class Finalizers {
         return finalizers;
     }
 
-    private static <T> Optional<T> unlessRefused(Supplier<T> call) {
+    private static <T> Optional<T> callIgnoringRejection(Supplier<T> call) {
         try {
             return Optional.ofNullable(call.get());
         } catch (KubernetesClientException e) {

@@ -25,8 +25,9 @@ import org.jboss.logging.Logger;
  *
  * <p>Every call may throw {@link KubernetesClientException}. Thread-safe.
  *
- * <p>The alternatives fit worse: Events expire, the status goes to every watcher and is lost with the resource, and a
- * new kind would need a CRD. An unreadable history is replaced, so a downgrade to an older format loses it.
+ * <p>The alternatives are less suitable: Events expire, the status is sent to every watcher and is lost with the
+ * resource, and a new kind would need a CRD. An unreadable history is replaced, so a downgrade to an older format loses
+ * it.
  */
 record HistoryMaps(KubernetesClient client) {
     private static final Logger LOG = Logger.getLogger(HistoryMaps.class);
@@ -35,12 +36,13 @@ record HistoryMaps(KubernetesClient client) {
 
     /** Returns the stored history; an empty one if there is none, or if the stored one cannot be read. */
     History read(ObjectNames names) {
-        return history(names, stored(names));
+        return extractHistory(names, readConfigMap(names));
     }
 
-    private static History history(ObjectNames names, Optional<ConfigMap> stored) {
-        return stored.filter(names::isOurs)
-                .flatMap(map -> Optional.ofNullable(map.getData()))
+    private static History extractHistory(ObjectNames names, Optional<ConfigMap> storedMap) {
+        return storedMap
+                .filter(names::isOurs)
+                .flatMap(configMap -> Optional.ofNullable(configMap.getData()))
                 .flatMap(data -> Optional.ofNullable(data.get(KEY)))
                 .map(text -> parse(names, text))
                 .orElse(History.EMPTY);
@@ -51,9 +53,9 @@ record HistoryMaps(KubernetesClient client) {
      *
      * @throws WriteConflictException if the stored history is not the one on which the new one is based
      */
-    void write(ObjectNames names, History before, History history) {
-        Optional<ConfigMap> stored = stored(names);
-        if (stored.filter(map -> !names.isOurs(map)).isPresent()) {
+    void write(ObjectNames names, History previousHistory, History history) {
+        Optional<ConfigMap> storedMap = readConfigMap(names);
+        if (storedMap.filter(configMap -> !names.isOurs(configMap)).isPresent()) {
             LogEntry.of(
                             "the history is not kept, since a ConfigMap of its name is not managed by ensembled: delete or rename it")
                     .with(LogKey.ENSEMBLE, names.id())
@@ -61,13 +63,13 @@ record HistoryMaps(KubernetesClient client) {
                     .warn(LOG);
             return;
         }
-        if (!HistoryText.of(history(names, stored)).equals(HistoryText.of(before))) {
+        if (!HistoryText.of(extractHistory(names, storedMap)).equals(HistoryText.of(previousHistory))) {
             throw new WriteConflictException(
                     "ConfigMap/" + names.history() + " was changed; expected the history that was read or written last",
                     null);
         }
         client.resource(Precondition.on(
-                        stored,
+                        storedMap,
                         new ConfigMapBuilder()
                                 .withNewMetadata()
                                 .withNamespace(names.id().namespace())
@@ -82,7 +84,7 @@ record HistoryMaps(KubernetesClient client) {
                 .serverSideApply();
     }
 
-    private Optional<ConfigMap> stored(ObjectNames names) {
+    private Optional<ConfigMap> readConfigMap(ObjectNames names) {
         return Optional.ofNullable(client.configMaps()
                 .inNamespace(names.id().namespace())
                 .withName(names.history())

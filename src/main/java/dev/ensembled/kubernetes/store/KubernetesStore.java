@@ -52,7 +52,7 @@ public final class KubernetesStore implements EnsembleStore {
     private final LatestReadings readings;
     private final EventPublisher events;
     private final HistoryMaps histories;
-    private final PerEnsemble<Pruned> pruned;
+    private final PerEnsemble<Pruned> prunedStatuses;
 
     /**
      * A status as it was written and as the API server stored it. An older CRD prunes the fields that it does not know.
@@ -68,7 +68,7 @@ public final class KubernetesStore implements EnsembleStore {
         this.readings = new LatestReadings(reader, inMemory);
         this.events = new EventPublisher(client, resources, new RecentEvents(inMemory), clock);
         this.histories = new HistoryMaps(client);
-        this.pruned = inMemory.perEnsemble();
+        this.prunedStatuses = inMemory.perEnsemble();
     }
 
     /** Returns the parsed resources, so that {@link Lifecycle} need not parse the specs again. */
@@ -96,13 +96,16 @@ public final class KubernetesStore implements EnsembleStore {
     @Override
     public List<StoredEnsemble> list() {
         return ApiFailure.calling("list ensembles", resources::list).stream()
-                .filter(KubernetesStore::remains)
-                .flatMap(resource -> readings.valid(resource).stream())
+                .filter(KubernetesStore::isActive)
+                .flatMap(resource -> readings.findValid(resource).stream())
                 .toList();
     }
 
-    /** A resource that is being deleted counts as absent: the rollout has nothing left to do for it. */
-    static boolean remains(GenericKubernetesResource resource) {
+    /**
+     * Whether a resource is not being deleted. One that is being deleted counts as absent, because there is nothing
+     * left to roll out.
+     */
+    static boolean isActive(GenericKubernetesResource resource) {
         return resource.getMetadata().getDeletionTimestamp() == null;
     }
 
@@ -113,14 +116,14 @@ public final class KubernetesStore implements EnsembleStore {
 
     @Override
     public Optional<StoredEnsemble> get(EnsembleId id) {
-        Optional<GenericKubernetesResource> stored = ApiFailure.calling("read " + id, () -> resources.get(id));
-        return stored.filter(KubernetesStore::remains).flatMap(readings::valid);
+        Optional<GenericKubernetesResource> storedResource = ApiFailure.calling("read " + id, () -> resources.get(id));
+        return storedResource.filter(KubernetesStore::isActive).flatMap(readings::findValid);
     }
 
     @Override
     public boolean hasMetadata(ZooKeeperEnsemble resource) {
         return ApiFailure.calling("read " + resource.id(), () -> resources.get(resource.id()))
-                .map(stored -> stored.getMetadata().getAnnotations())
+                .map(storedResource -> storedResource.getMetadata().getAnnotations())
                 .map(annotations -> annotations.get(SourceAnnotations.METADATA_DIGEST))
                 .filter(ResourceForm.digestOfMetadata(resource)::equals)
                 .isPresent();
@@ -129,60 +132,64 @@ public final class KubernetesStore implements EnsembleStore {
     @Override
     public Optional<String> invalid(EnsembleId id) {
         return ApiFailure.calling("read " + id, () -> resources.get(id))
-                .filter(KubernetesStore::remains)
-                .flatMap(resource -> reason(readings.read(resource)));
+                .filter(KubernetesStore::isActive)
+                .flatMap(resource -> invalidReason(readings.read(resource)));
     }
 
     @Override
     public Optional<StoredEnsemble> disallowed(EnsembleId id) {
         return ApiFailure.calling("read " + id, () -> resources.get(id))
-                .filter(KubernetesStore::remains)
+                .filter(KubernetesStore::isActive)
                 .flatMap(readings::disallowed);
     }
 
     @Override
     public Set<EnsembleId> unreadable() {
         return ApiFailure.calling("list ensembles", resources::list).stream()
-                .filter(KubernetesStore::remains)
-                .filter(resource -> reason(readings.read(resource)).isPresent())
+                .filter(KubernetesStore::isActive)
+                .filter(resource -> invalidReason(readings.read(resource)).isPresent())
                 .map(ResourceReader::id)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static Optional<String> reason(ResourceReader.Reading reading) {
+    private static Optional<String> invalidReason(ResourceReader.Reading reading) {
         return reading instanceof ResourceReader.Invalid invalid ? Optional.of(invalid.reason()) : Optional.empty();
     }
 
     @Override
-    public SourceChanges decidedOn(List<StoredEnsemble> read) {
-        Map<EnsembleId, StoredEnsemble> known =
-                read.stream().collect(Collectors.toMap(StoredEnsemble::id, Function.identity()));
-        return changes((id, now) -> isSame(Optional.ofNullable(known.get(id)), now));
+    public SourceChanges decidedOn(List<StoredEnsemble> ensembles) {
+        Map<EnsembleId, StoredEnsemble> ensemblesById =
+                ensembles.stream().collect(Collectors.toMap(StoredEnsemble::id, Function.identity()));
+        return createChanges(
+                (id, currentEnsemble) -> isUnchanged(Optional.ofNullable(ensemblesById.get(id)), currentEnsemble));
     }
 
-    private static boolean isSame(Optional<StoredEnsemble> before, Optional<StoredEnsemble> now) {
-        return before.map(StoredEnsemble::generation).equals(now.map(StoredEnsemble::generation))
-                && before.flatMap(StoredEnsemble::source).equals(now.flatMap(StoredEnsemble::source));
+    private static boolean isUnchanged(
+            Optional<StoredEnsemble> previousEnsemble, Optional<StoredEnsemble> currentEnsemble) {
+        return previousEnsemble.map(StoredEnsemble::generation).equals(currentEnsemble.map(StoredEnsemble::generation))
+                && previousEnsemble
+                        .flatMap(StoredEnsemble::source)
+                        .equals(currentEnsemble.flatMap(StoredEnsemble::source));
     }
 
-    private ResourceChanges changes(ResourceChanges.Basis basis) {
+    private ResourceChanges createChanges(ResourceChanges.Basis basis) {
         return new ResourceChanges(
                 resources, finalizers, reader, readings, new ResourceForm(client.getKubernetesSerialization()), basis);
     }
 
     @Override
     public void accept(ZooKeeperEnsemble resource, SourceStatus source) {
-        changes(ResourceChanges.Basis.ANY).accept(resource, source);
+        createChanges(ResourceChanges.Basis.ANY).accept(resource, source);
     }
 
     @Override
     public void mark(EnsembleId id, SourceStatus source) {
-        changes(ResourceChanges.Basis.ANY).mark(id, source);
+        createChanges(ResourceChanges.Basis.ANY).mark(id, source);
     }
 
     @Override
     public void remove(EnsembleId id, SourceStatus source) {
-        changes(ResourceChanges.Basis.ANY).remove(id, source);
+        createChanges(ResourceChanges.Basis.ANY).remove(id, source);
     }
 
     /**
@@ -196,11 +203,11 @@ public final class KubernetesStore implements EnsembleStore {
                 .withName(id.name())
                 .build());
         resource.setSpec(spec);
-        GenericKubernetesResource desired = new ResourceForm(client.getKubernetesSerialization())
+        GenericKubernetesResource desiredResource = new ResourceForm(client.getKubernetesSerialization())
                 .of(resource, new SourceStatus("", "", "", null), reader.digest(spec));
         return ApiFailure.calling("try to accept " + id, () -> {
             try {
-                resources.tryApply(desired);
+                resources.tryApply(desiredResource);
                 return Optional.empty();
             } catch (KubernetesClientException e) {
                 ApiFailure failure = new ApiFailure(e);
@@ -213,22 +220,23 @@ public final class KubernetesStore implements EnsembleStore {
     }
 
     @Override
-    public void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status) {
-        JsonNode desired = CanonicalJson.tree(status);
+    public void writeStatus(EnsembleId id, EnsembleStatus previousStatus, EnsembleStatus status) {
+        JsonNode desiredStatus = CanonicalJson.tree(status);
         ApiFailure.calling("write the status of " + id, () -> {
-            resources.change(id, stored -> {
-                GenericKubernetesResource read = stored.filter(found -> hasStatus(found, before))
+            resources.change(id, storedResource -> {
+                GenericKubernetesResource resource = storedResource
+                        .filter(candidate -> hasStatus(candidate, previousStatus))
                         .orElseThrow(() -> new WriteConflictException(
                                 "the status of " + id
-                                        + (stored.isPresent() ? " was changed" : " does not exist any more")
+                                        + (storedResource.isPresent() ? " was changed" : " does not exist any more")
                                         + "; expected the status that this cycle is based on",
                                 null));
-                if (!hasSameText(desired, statusOf(read)) && !isPrunedFrom(read, desired)) {
-                    JsonNode kept = statusOf(resources.replaceStatus(read, (ObjectNode) desired));
-                    if (hasSameText(desired, kept)) {
-                        pruned.remove(id);
+                if (!hasSameText(desiredStatus, statusOf(resource)) && !isPrunedFrom(resource, desiredStatus)) {
+                    JsonNode storedStatus = statusOf(resources.replaceStatus(resource, (ObjectNode) desiredStatus));
+                    if (hasSameText(desiredStatus, storedStatus)) {
+                        prunedStatuses.remove(id);
                     } else {
-                        pruned.put(id, new Pruned(desired, kept));
+                        prunedStatuses.put(id, new Pruned(desiredStatus, storedStatus));
                     }
                 }
             });
@@ -249,26 +257,28 @@ public final class KubernetesStore implements EnsembleStore {
     }
 
     @Override
-    public boolean isPrunedFrom(StoredEnsemble stored, EnsembleStatus written) {
-        Pruned last = pruned.get(stored.id());
-        return last != null
-                && last.written().equals(CanonicalJson.tree(written))
+    public boolean isPrunedFrom(StoredEnsemble storedEnsemble, EnsembleStatus writtenStatus) {
+        Pruned lastPruned = prunedStatuses.get(storedEnsemble.id());
+        return lastPruned != null
+                && lastPruned.written().equals(CanonicalJson.tree(writtenStatus))
                 && client.getKubernetesSerialization()
-                        .convertValue(last.kept(), EnsembleStatus.class)
-                        .equals(stored.status());
+                        .convertValue(lastPruned.kept(), EnsembleStatus.class)
+                        .equals(storedEnsemble.status());
     }
 
-    private boolean isPrunedFrom(GenericKubernetesResource stored, JsonNode status) {
-        Pruned last = pruned.get(ResourceReader.id(stored));
-        return last != null && last.written().equals(status) && last.kept().equals(statusOf(stored));
+    private boolean isPrunedFrom(GenericKubernetesResource storedResource, JsonNode status) {
+        Pruned lastPruned = prunedStatuses.get(ResourceReader.id(storedResource));
+        return lastPruned != null
+                && lastPruned.written().equals(status)
+                && lastPruned.kept().equals(statusOf(storedResource));
     }
 
-    private boolean hasStatus(GenericKubernetesResource stored, EnsembleStatus status) {
+    private boolean hasStatus(GenericKubernetesResource storedResource, EnsembleStatus status) {
         JsonNode tree = CanonicalJson.tree(status);
-        return isPrunedFrom(stored, tree)
-                || readings.valid(stored)
-                        .or(() -> readings.disallowed(stored))
-                        .map(accepted -> CanonicalJson.tree(accepted.status()))
+        return isPrunedFrom(storedResource, tree)
+                || readings.findValid(storedResource)
+                        .or(() -> readings.disallowed(storedResource))
+                        .map(ensemble -> CanonicalJson.tree(ensemble.status()))
                         .filter(tree::equals)
                         .isPresent();
     }
@@ -290,12 +300,12 @@ public final class KubernetesStore implements EnsembleStore {
 
     /** Skips a resource that is being deleted, because its teardown may already have deleted the history. */
     @Override
-    public void writeHistory(EnsembleId id, History before, History history) {
+    public void writeHistory(EnsembleId id, History previousHistory, History history) {
         try {
             resources
                     .get(id)
-                    .filter(KubernetesStore::remains)
-                    .ifPresent(resource -> histories.write(new ObjectNames(id), before, history));
+                    .filter(KubernetesStore::isActive)
+                    .ifPresent(resource -> histories.write(new ObjectNames(id), previousHistory, history));
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (!failure.isConflict()) {

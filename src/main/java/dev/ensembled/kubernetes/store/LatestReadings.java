@@ -17,11 +17,11 @@ import java.util.Optional;
  */
 final class LatestReadings {
     private final ResourceReader reader;
-    private final PerEnsemble<Latest> latest;
+    private final PerEnsemble<Latest> latestByEnsemble;
 
     LatestReadings(ResourceReader reader, InMemoryState state) {
         this.reader = reader;
-        this.latest = state.perEnsemble();
+        this.latestByEnsemble = state.perEnsemble();
     }
 
     private record Latest(String uid, Long generation, String version, Spec spec, Reading reading) {
@@ -36,11 +36,11 @@ final class LatestReadings {
 
     /** Returns the parsed form of a stored resource. */
     Reading read(GenericKubernetesResource resource) {
-        return latest(resource).reading();
+        return getOrParse(resource).reading();
     }
 
     /** Returns a stored resource's ensemble; empty if the resource is invalid. */
-    Optional<StoredEnsemble> valid(GenericKubernetesResource resource) {
+    Optional<StoredEnsemble> findValid(GenericKubernetesResource resource) {
         return read(resource) instanceof Valid valid ? Optional.of(valid.accepted()) : Optional.empty();
     }
 
@@ -51,7 +51,7 @@ final class LatestReadings {
 
     /** Returns the digest of a stored resource's parsed spec; an empty string if the spec is invalid. */
     String digest(GenericKubernetesResource resource) {
-        Spec spec = latest(resource).spec();
+        Spec spec = getOrParse(resource).spec();
         return spec.violations().isEmpty() ? spec.digest() : "";
     }
 
@@ -64,13 +64,13 @@ final class LatestReadings {
         }
     }
 
-    private Latest latest(GenericKubernetesResource resource) {
+    private Latest getOrParse(GenericKubernetesResource resource) {
         ObjectMeta metadata = resource.getMetadata();
-        return latest.compute(ResourceReader.id(resource), (id, cached) -> {
-            if (cached != null && cached.isSameVersionAs(metadata)) {
-                return cached;
+        return latestByEnsemble.compute(ResourceReader.id(resource), (id, entry) -> {
+            if (entry != null && entry.isSameVersionAs(metadata)) {
+                return entry;
             }
-            Spec spec = cached != null && cached.hasSpecOf(metadata) ? cached.spec() : reader.spec(resource);
+            Spec spec = entry != null && entry.hasSpecOf(metadata) ? entry.spec() : reader.spec(resource);
             return new Latest(
                     metadata.getUid(),
                     metadata.getGeneration(),

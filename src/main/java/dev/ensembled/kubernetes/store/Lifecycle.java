@@ -38,8 +38,8 @@ import org.jboss.logging.Logger;
  * <ol>
  *   <li>If it is being deleted, tear down its ensemble if required, then remove the finalizer.
  *   <li>If it is invalid, report that in its status and do nothing else.
- *   <li>Otherwise, keep the finalizer on it if and only if deleting it would {@linkplain Teardown#wanted tear down its
- *       ensemble}.
+ *   <li>Otherwise, keep the finalizer on it if and only if deleting it would {@linkplain Teardown#isRequired tear down
+ *       its ensemble}.
  * </ol>
  */
 public final class Lifecycle implements AutoCloseable {
@@ -55,9 +55,9 @@ public final class Lifecycle implements AutoCloseable {
     private final ResourceReports reports;
     private final Teardown teardown;
     private final Finalizers finalizers;
-    private final boolean git;
+    private final boolean hasGitSource;
     private volatile boolean started;
-    private final Set<EnsembleId> queued = ConcurrentHashMap.newKeySet();
+    private final Set<EnsembleId> queuedIds = ConcurrentHashMap.newKeySet();
     private final Map<EnsembleId, String> failures = new ConcurrentHashMap<>();
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "resource-lifecycle");
@@ -68,16 +68,17 @@ public final class Lifecycle implements AutoCloseable {
     /**
      * Creates an instance that does nothing until it is started.
      *
-     * @param git whether ensembled has a Git source, which restores manually deleted resources
+     * @param hasGitSource whether ensembled has a Git source, which restores manually deleted resources
      */
-    public Lifecycle(KubernetesClient client, ClusterCache cache, KubernetesStore store, boolean git, Clock clock) {
+    public Lifecycle(
+            KubernetesClient client, ClusterCache cache, KubernetesStore store, boolean hasGitSource, Clock clock) {
         this.resources = new Resources(client, cache.resources());
         this.store = store;
         this.readings = store.readings();
         this.reports = new ResourceReports(resources, readings, clock);
         this.teardown = new Teardown(client);
         this.finalizers = store.finalizers();
-        this.git = git;
+        this.hasGitSource = hasGitSource;
         cache.addListener(id -> {
             if (started) {
                 enqueue(id, 0);
@@ -112,7 +113,7 @@ public final class Lifecycle implements AutoCloseable {
      * previous layout, and the usual names for objects that its previous owner did not have, such as the history. The
      * spec may be invalid, so only the layout is read from it.
      */
-    private static Stream<ObjectNames> names(EnsembleId id, GenericKubernetesResource resource) {
+    private static Stream<ObjectNames> possibleNames(EnsembleId id, GenericKubernetesResource resource) {
         JsonNode adopt = spec(resource).path("adopt");
         return Stream.concat(
                 adopt.isObject()
@@ -127,11 +128,11 @@ public final class Lifecycle implements AutoCloseable {
         return tree.path("spec");
     }
 
-    private void enqueue(EnsembleId id, int seconds) {
-        if (queued.add(id)) {
+    private void enqueue(EnsembleId id, int delaySeconds) {
+        if (queuedIds.add(id)) {
             try {
                 // The task handles its own failures, so the future can be ignored.
-                var unused = worker.schedule(() -> process(id), seconds, TimeUnit.SECONDS);
+                var unused = worker.schedule(() -> process(id), delaySeconds, TimeUnit.SECONDS);
             } catch (RejectedExecutionException e) {
                 LogEntry.of("already closed").with(LogKey.ENSEMBLE, id).debug(LOG);
             }
@@ -139,10 +140,11 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     private void process(EnsembleId id) {
-        queued.remove(id);
+        queuedIds.remove(id);
         try {
             Optional<GenericKubernetesResource> resource = resources.get(id);
-            finalizers.observe(id, resource.filter(Finalizers::isOn).isPresent());
+            finalizers.observe(
+                    id, resource.filter(Finalizers::hasTeardownFinalizer).isPresent());
             if (resource.isPresent() && !process(id, resource.get())) {
                 enqueue(id, RETRY_SECONDS);
             }
@@ -164,45 +166,45 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     /** Schedules a retry, and warns once for each distinct failure. A conflict is not a failure. */
-    private void retry(EnsembleId id, String reason, boolean outdated) {
-        boolean known = outdated || reason.equals(failures.put(id, reason));
+    private void retry(EnsembleId id, String reason, boolean isConflict) {
+        boolean isExpected = isConflict || reason.equals(failures.put(id, reason));
         LogEntry.of("processing the resource failed, retrying")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.REASON, reason)
-                .log(LOG, known ? Logger.Level.DEBUG : Logger.Level.WARN, null);
+                .log(LOG, isExpected ? Logger.Level.DEBUG : Logger.Level.WARN, null);
         enqueue(id, RETRY_SECONDS);
     }
 
     /** Processes a resource; returns false if it must be processed again. */
     private boolean process(EnsembleId id, GenericKubernetesResource resource) {
-        boolean hasFinalizer = Finalizers.isOn(resource);
-        if (!KubernetesStore.remains(resource)) {
+        boolean hasFinalizer = Finalizers.hasTeardownFinalizer(resource);
+        if (!KubernetesStore.isActive(resource)) {
             return !hasFinalizer || remove(id, resource);
         }
         if (readings.read(resource) instanceof ResourceReader.Invalid invalid) {
             // If only the policy is violated, cycles still repair the ensemble and report the violation themselves.
             if (invalid.disallowed().isEmpty()) {
-                reports.invalid(resource, invalid.reason());
+                reports.reportInvalid(resource, invalid.reason());
             }
-        } else if (hasFinalizer && !Teardown.wanted(resource, git)) {
+        } else if (hasFinalizer && !Teardown.isRequired(resource, hasGitSource)) {
             finalizers.remove(resource);
-        } else if (!hasFinalizer && Teardown.wanted(resource, git)) {
+        } else if (!hasFinalizer && Teardown.isRequired(resource, hasGitSource)) {
             finalizers.add(resource, Map.of());
         }
         return true;
     }
 
     /**
-     * Returns false if the removal must continue later. If the API server rejects the removal, the resource's status
-     * reports that.
+     * Removes a deleted resource's ensemble. Returns false if the removal must continue later. A rejection by the API
+     * server is reported in the resource's status.
      */
     private boolean remove(EnsembleId id, GenericKubernetesResource resource) {
         try {
             return ApiFailure.calling("remove " + id, () -> {
                 // Kubernetes deletes everything in a terminating namespace, the daemon's Role included.
-                boolean done = !Teardown.wanted(resource, git)
+                boolean done = !Teardown.isRequired(resource, hasGitSource)
                         || finalizers.isTerminating(id.namespace())
-                        || names(id, resource)
+                        || possibleNames(id, resource)
                                 .allMatch(names ->
                                         teardown.proceed(names, resource, () -> isTeardownStillDue(id, resource)));
                 if (done) {
@@ -213,20 +215,23 @@ public final class Lifecycle implements AutoCloseable {
         } catch (PlatformRejectionException e) {
             enqueue(id, BLOCKED_RETRY_SECONDS);
             store.publish(id, new EnsembleEvent(true, "TeardownBlocked", e.getMessage()));
-            reports.refused(resource, e);
+            reports.reportRejection(resource, e);
             return false;
         }
     }
 
     private boolean isTeardownStillDue(EnsembleId id, GenericKubernetesResource resource) {
         return resources
-                .fresh(id)
-                .filter(now ->
-                        now.getMetadata().getUid().equals(resource.getMetadata().getUid()))
-                .filter(Finalizers::isOn)
+                .readFresh(id)
+                .filter(liveResource -> liveResource
+                        .getMetadata()
+                        .getUid()
+                        .equals(resource.getMetadata().getUid()))
+                .filter(Finalizers::hasTeardownFinalizer)
                 // A revert may have defined the ensemble again.
-                .filter(now -> Teardown.wanted(now, git))
-                .filter(now -> now.getMetadata()
+                .filter(liveResource -> Teardown.isRequired(liveResource, hasGitSource))
+                .filter(liveResource -> liveResource
+                        .getMetadata()
                         .getGeneration()
                         .equals(resource.getMetadata().getGeneration()))
                 .isPresent();

@@ -26,8 +26,8 @@ final class RequestAnnotations {
     }
 
     /**
-     * Drops the annotations that the Git source applied. One that a different client changed later belongs to that
-     * client's field manager, and is kept.
+     * Drops the annotations that the Git source applied. An annotation that a different client changed later belongs to
+     * that client's field manager, and is kept.
      */
     private static Map<String, String> withoutGitAnnotations(ObjectMeta metadata) {
         Map<String, String> annotations =

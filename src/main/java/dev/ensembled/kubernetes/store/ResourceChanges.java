@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The changes that a Git source makes to resources. Each change reads the resource, checks that it is still the one
- * that the change was decided on, and writes with the read version as a precondition. Thread-safe.
+ * The changes that a Git source makes to resources. Each change reads the resource, checks that it still matches the
+ * state on which the change was based, and writes with that version as a precondition. Thread-safe.
  */
 record ResourceChanges(
         Resources resources,
@@ -31,30 +31,33 @@ record ResourceChanges(
         Basis basis)
         implements SourceChanges {
 
-    /** The state that a change was decided on, which may be outdated by the time the change is made. */
+    /** The state on which a change is based. It may be outdated by the time the change is made. */
     interface Basis {
         /** The change does not depend on what is stored. */
-        Basis ANY = (id, now) -> true;
+        Basis ANY = (id, currentEnsemble) -> true;
 
         /**
          * Whether a change may still be made.
          *
-         * @param now the stored ensemble; empty if it is absent, invalid or being deleted
+         * @param currentEnsemble the stored ensemble; empty if it is absent, invalid or being deleted
          */
-        boolean holds(EnsembleId id, Optional<StoredEnsemble> now);
+        boolean isStillValid(EnsembleId id, Optional<StoredEnsemble> currentEnsemble);
     }
 
     @Override
     public void accept(ZooKeeperEnsemble resource, SourceStatus source) {
         String digest = reader.digest(resource.getSpec());
-        change("accept", resource.id(), stored -> {
-            GenericKubernetesResource desired = form.of(resource, source, digest);
-            if (stored.filter(found -> isUpToDate(desired, digest, found)).isEmpty()) {
-                GenericKubernetesResource applied = apply(stored, desired);
+        change("accept", resource.id(), storedResource -> {
+            GenericKubernetesResource desiredResource = form.of(resource, source, digest);
+            if (storedResource
+                    .filter(liveResource -> isUpToDate(desiredResource, digest, liveResource))
+                    .isEmpty()) {
+                GenericKubernetesResource appliedResource = apply(storedResource, desiredResource);
                 // An apply keeps the fields that other clients have added, but the file in Git defines the whole spec.
-                if (!digest.equals(readings.digest(applied))) {
+                if (!digest.equals(readings.digest(appliedResource))) {
                     resources.replaceSpec(
-                            applied, desired.getAdditionalProperties().get("spec"));
+                            appliedResource,
+                            desiredResource.getAdditionalProperties().get("spec"));
                 }
             }
         });
@@ -62,49 +65,52 @@ record ResourceChanges(
 
     @Override
     public void mark(EnsembleId id, SourceStatus source) {
-        Map<String, String> desired = SourceAnnotations.of(source);
-        change("mark", id, stored -> stored.filter(
-                        found -> !annotations(found).entrySet().containsAll(desired.entrySet()))
-                .ifPresent(found -> {
+        Map<String, String> sourceAnnotations = SourceAnnotations.of(source);
+        change("mark", id, storedResource -> storedResource
+                .filter(liveResource -> !annotations(liveResource).entrySet().containsAll(sourceAnnotations.entrySet()))
+                .ifPresent(liveResource -> {
                     // Deleting an orphaned resource tears its ensemble down, so the finalizer must not lag behind the
                     // status.
-                    if (SourceState.isReleased(source) && Lifecycle.deletesEnsemble(found)) {
-                        finalizers.add(found, Map.of("annotations", desired));
+                    if (SourceState.isReleased(source) && Lifecycle.deletesEnsemble(liveResource)) {
+                        finalizers.add(liveResource, Map.of("annotations", sourceAnnotations));
                     } else {
-                        resources.patchMetadata(found, Map.of("annotations", desired));
+                        resources.patchMetadata(liveResource, Map.of("annotations", sourceAnnotations));
                     }
                 }));
     }
 
     @Override
     public void remove(EnsembleId id, SourceStatus source) {
-        Map<String, String> desired = SourceAnnotations.of(source);
+        Map<String, String> sourceAnnotations = SourceAnnotations.of(source);
         change(
                 "remove",
                 id,
-                stored -> stored.ifPresent(
+                storedResource -> storedResource.ifPresent(
                         // The finalizer keeps the resource until its objects are gone, even if the daemon exits in
                         // between.
-                        found -> resources.delete(finalizers.add(found, Map.of("annotations", desired)))));
+                        liveResource -> resources.delete(
+                                finalizers.add(liveResource, Map.of("annotations", sourceAnnotations)))));
     }
 
     private void change(String action, EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {
         ApiFailure.calling(action + " " + id, () -> {
-            resources.change(id, stored -> {
-                requireBasis(id, stored);
-                change.accept(stored);
+            resources.change(id, storedResource -> {
+                requireBasis(id, storedResource);
+                change.accept(storedResource);
             });
             return id;
         });
     }
 
-    private void requireBasis(EnsembleId id, Optional<GenericKubernetesResource> stored) {
-        Optional<StoredEnsemble> now = stored.filter(KubernetesStore::remains).flatMap(readings::valid);
-        if (!basis.holds(id, now)) {
+    private void requireBasis(EnsembleId id, Optional<GenericKubernetesResource> storedResource) {
+        Optional<StoredEnsemble> currentEnsemble =
+                storedResource.filter(KubernetesStore::isActive).flatMap(readings::findValid);
+        if (!basis.isStillValid(id, currentEnsemble)) {
             throw new WriteConflictException(
                     "the resource of " + id
-                            + now.map(found -> " is at generation " + found.generation() + " of commit "
-                                            + found.source()
+                            + currentEnsemble
+                                    .map(ensemble -> " is at generation " + ensemble.generation() + " of commit "
+                                            + ensemble.source()
                                                     .map(SourceStatus::commit)
                                                     .orElse("(none)"))
                                     .orElse(" is not stored")
@@ -114,9 +120,9 @@ record ResourceChanges(
     }
 
     private GenericKubernetesResource apply(
-            Optional<GenericKubernetesResource> stored, GenericKubernetesResource desired) {
+            Optional<GenericKubernetesResource> storedResource, GenericKubernetesResource desiredResource) {
         try {
-            return resources.apply(stored, desired);
+            return resources.apply(storedResource, desiredResource);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.refusedContent()) {
@@ -126,9 +132,12 @@ record ResourceChanges(
         }
     }
 
-    private boolean isUpToDate(GenericKubernetesResource desired, String digest, GenericKubernetesResource stored) {
-        return digest.equals(readings.digest(stored))
-                && Drift.between(CanonicalJson.tree(desired.getMetadata()), CanonicalJson.tree(stored.getMetadata()))
+    private boolean isUpToDate(
+            GenericKubernetesResource desiredResource, String digest, GenericKubernetesResource storedResource) {
+        return digest.equals(readings.digest(storedResource))
+                && Drift.between(
+                                CanonicalJson.tree(desiredResource.getMetadata()),
+                                CanonicalJson.tree(storedResource.getMetadata()))
                         .isEmpty();
     }
 

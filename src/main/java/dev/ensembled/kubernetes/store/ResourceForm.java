@@ -27,17 +27,17 @@ record ResourceForm(KubernetesSerialization serialization) {
         annotations.putAll(SourceAnnotations.of(source));
         annotations.put(SourceAnnotations.SPEC_DIGEST, digest);
         annotations.put(SourceAnnotations.METADATA_DIGEST, digestOfMetadata(resource));
-        GenericKubernetesResource desired = new GenericKubernetesResource();
-        desired.setApiVersion(ClusterCache.RESOURCE.getGroup() + "/" + ClusterCache.RESOURCE.getVersion());
-        desired.setKind(resource.getKind());
-        desired.setMetadata(new ObjectMetaBuilder()
+        GenericKubernetesResource desiredResource = new GenericKubernetesResource();
+        desiredResource.setApiVersion(ClusterCache.RESOURCE.getGroup() + "/" + ClusterCache.RESOURCE.getVersion());
+        desiredResource.setKind(resource.getKind());
+        desiredResource.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(resource.getMetadata().getNamespace())
                 .withName(resource.getMetadata().getName())
                 .withLabels(resource.getMetadata().getLabels())
                 .withAnnotations(annotations)
                 .build());
-        desired.setAdditionalProperty("spec", spec(resource));
-        return desired;
+        desiredResource.setAdditionalProperty("spec", serializeSpec(resource));
+        return desiredResource;
     }
 
     /** Returns a digest of the labels and annotations in a resource's file. */
@@ -47,7 +47,7 @@ record ResourceForm(KubernetesSerialization serialization) {
                 Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of())));
     }
 
-    private JsonNode spec(ZooKeeperEnsemble resource) {
+    private JsonNode serializeSpec(ZooKeeperEnsemble resource) {
         try {
             return CanonicalJson.sorted(JSON.readTree(serialization.asJson(resource.getSpec())));
         } catch (JsonProcessingException e) {

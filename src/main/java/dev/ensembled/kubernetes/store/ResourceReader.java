@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 
 /**
  * Parses the custom resources in a cluster. Anyone with the RBAC permission may have written them, so they are
- * validated by the same rules as files. A resource that breaks a rule is {@link Invalid}; no content makes this class
- * throw.
+ * validated by the same rules as files. A resource that breaks a rule is returned as {@link Invalid}; invalid content
+ * never causes an exception.
  */
 record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirror mirror) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -64,17 +64,18 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
     }
 
     Spec spec(GenericKubernetesResource resource) {
-        Spec strict = spec(resource, policy);
-        if (strict.spec().isPresent()) {
-            return strict;
+        Spec strictResult = spec(resource, policy);
+        if (strictResult.spec().isPresent()) {
+            return strictResult;
         }
-        Spec lenient = spec(resource, policy.withoutPodLimits());
-        return new Spec(lenient.spec().map(this::withAllowedService), lenient.digest(), strict.violations());
+        Spec lenientResult = spec(resource, policy.withoutPodLimits());
+        return new Spec(
+                lenientResult.spec().map(this::withAllowedService), lenientResult.digest(), strictResult.violations());
     }
 
     /**
-     * The ensemble is still repaired, and a deleted Service must not be recreated with an exposure that the policy
-     * forbids.
+     * Resets a Service spec that the policy forbids. The ensemble is still being repaired, and a deleted Service must
+     * not be recreated with a forbidden exposure.
      */
     private EnsembleSpec withAllowedService(EnsembleSpec spec) {
         return policy.exposure() == Policy.Exposure.CLUSTER && ServiceRule.exposes(spec.service())
@@ -84,21 +85,21 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
 
     private Spec spec(GenericKubernetesResource resource, Policy rules) {
         try {
-            ParsedCommit parsed = parsed(resource, rules);
-            if (!parsed.violations().isEmpty()) {
-                return Spec.invalid(reason(parsed.violations()));
+            ParsedCommit parsedCommit = parse(resource, rules);
+            if (!parsedCommit.violations().isEmpty()) {
+                return Spec.invalid(formatViolations(parsedCommit.violations()));
             }
-            Optional<EnsembleSpec> spec = parsed.ensembles().stream()
-                    .map(found -> found.resource().getSpec())
+            Optional<EnsembleSpec> spec = parsedCommit.ensembles().stream()
+                    .map(candidate -> candidate.resource().getSpec())
                     .findFirst()
-                    .filter(found -> found.version() != null && found.voters() != null);
+                    .filter(candidate -> candidate.version() != null && candidate.voters() != null);
             // Render the manifests, to catch values that would fail only during rendering.
-            spec.ifPresent(found -> Manifests.of(
-                    Desired.of(id(resource), found, resource.getMetadata().getGeneration())));
-            return spec.map(found -> new Spec(spec, digest(found), ""))
+            spec.ifPresent(candidate -> Manifests.of(
+                    Desired.of(id(resource), candidate, resource.getMetadata().getGeneration())));
+            return spec.map(candidate -> new Spec(spec, digest(candidate), ""))
                     .orElseGet(() -> Spec.invalid("spec.version and spec.voters are required"));
         } catch (RuntimeException | JsonProcessingException e) {
-            return Spec.invalid(unreadable(e));
+            return Spec.invalid(describeReadFailure(e));
         }
     }
 
@@ -108,23 +109,23 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
             return new Invalid(id, spec.violations(), Optional.empty());
         }
         try {
-            StoredEnsemble stored = accepted(id, resource, spec);
+            StoredEnsemble storedEnsemble = toStoredEnsemble(id, resource, spec);
             // A manually edited spec is not what the ensemble ran with, and the Git source will restore the accepted
             // spec.
             return spec.violations().isEmpty()
-                    ? new Valid(stored)
+                    ? new Valid(storedEnsemble)
                     : new Invalid(
                             id,
                             spec.violations(),
-                            Optional.of(stored)
+                            Optional.of(storedEnsemble)
                                     .filter(ensemble -> ensemble.status().wasBootstrapped() && !ensemble.edited()));
         } catch (RuntimeException e) {
-            return new Invalid(id, unreadable(e), Optional.empty());
+            return new Invalid(id, describeReadFailure(e), Optional.empty());
         }
     }
 
     /** Records reject invalid values with various exceptions. Here, each of them becomes a validation error. */
-    private static String unreadable(Exception e) {
+    private static String describeReadFailure(Exception e) {
         return "the resource cannot be read: " + e.getMessage();
     }
 
@@ -142,16 +143,16 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
                 resource.getMetadata().getNamespace(), resource.getMetadata().getName());
     }
 
-    private StoredEnsemble accepted(EnsembleId id, GenericKubernetesResource resource, Spec spec) {
+    private StoredEnsemble toStoredEnsemble(EnsembleId id, GenericKubernetesResource resource, Spec spec) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of());
-        String put = annotations.get(SourceAnnotations.SPEC_DIGEST);
+        String appliedDigest = annotations.get(SourceAnnotations.SPEC_DIGEST);
         return new StoredEnsemble(
                 id,
                 spec.spec().orElseThrow(),
                 resource.getMetadata().getGeneration(),
                 SourceAnnotations.read(annotations),
-                put != null && !put.equals(spec.digest()),
+                appliedDigest != null && !appliedDigest.equals(spec.digest()),
                 RequestAnnotations.of(resource.getMetadata()),
                 status(resource),
                 Objects.requireNonNullElse(resource.getMetadata().getLabels(), Map.of()),
@@ -163,17 +164,17 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
         return status == null ? EnsembleStatus.empty() : serialization.convertValue(status, EnsembleStatus.class);
     }
 
-    private ParsedCommit parsed(GenericKubernetesResource resource, Policy rules) throws JsonProcessingException {
+    private ParsedCommit parse(GenericKubernetesResource resource, Policy rules) throws JsonProcessingException {
         String name = id(resource).toString();
         // A Git source writes the mirror into the resource itself. Adding it again here would make the spec look
         // edited.
         boolean fromGit = Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of())
                 .containsKey(SourceAnnotations.SPEC_DIGEST);
         return new SpecReader(resource.getMetadata().getNamespace(), rules, fromGit ? Mirror.NONE : mirror)
-                .read(List.of(SourceFile.of(name, text(resource))));
+                .read(List.of(SourceFile.of(name, toSpecFile(resource))));
     }
 
-    private static String reason(List<Violation> violations) {
+    private static String formatViolations(List<Violation> violations) {
         return violations.stream()
                 .map(violation -> violation.field().isEmpty()
                         ? violation.message()
@@ -182,7 +183,7 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
     }
 
     /** Renders the resource as a spec file. JSON is valid YAML. */
-    private String text(GenericKubernetesResource resource) throws JsonProcessingException {
+    private String toSpecFile(GenericKubernetesResource resource) throws JsonProcessingException {
         ObjectNode file = JSON.createObjectNode();
         JsonNode root = JSON.readTree(serialization.asJson(resource));
         file.set("apiVersion", root.path("apiVersion"));

@@ -16,27 +16,27 @@ import java.time.Clock;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Reports required user action in the status of resources for which no cycle runs. */
+/** Reports in a resource's status that user action is required, for resources that are not being reconciled. */
 record ResourceReports(Resources resources, LatestReadings readings, Clock clock) {
     private static final Logger LOG = Logger.getLogger(ResourceReports.class);
 
     /** Reports that a resource is invalid. */
-    void invalid(GenericKubernetesResource resource, String violations) {
+    void reportInvalid(GenericKubernetesResource resource, String violations) {
         write(
                 resource,
                 StatusReport.invalid(readings.status(resource), generation(resource), violations, clock.instant()));
     }
 
     /** Reports that the ensemble of a deleted resource cannot be removed. */
-    void refused(GenericKubernetesResource resource, PlatformRejectionException refusal) {
-        EnsembleStatus before = readings.status(resource);
+    void reportRejection(GenericKubernetesResource resource, PlatformRejectionException rejection) {
+        EnsembleStatus storedStatus = readings.status(resource);
         write(
                 resource,
                 StatusReport.unobserved(
-                        before,
+                        storedStatus,
                         generation(resource),
-                        Optional.ofNullable(before.source()),
-                        new Decision.Stalled(refusal.gate(), refusal.getMessage()),
+                        Optional.ofNullable(storedStatus.source()),
+                        new Decision.Stalled(rejection.gate(), rejection.getMessage()),
                         clock.instant()));
     }
 
@@ -45,27 +45,27 @@ record ResourceReports(Resources resources, LatestReadings readings, Clock clock
     }
 
     /**
-     * Leaves the rest of the status unchanged, even if it is unreadable, because it may be all that is known about the
-     * servers.
+     * Writes the conditions and the rollout state. The rest of the status is left unchanged, even if it is unreadable,
+     * because it may be the only information about the servers.
      */
-    private void write(GenericKubernetesResource resource, EnsembleStatus now) {
+    private void write(GenericKubernetesResource resource, EnsembleStatus newStatus) {
         JsonNode status = CanonicalJson.tree(resource.getAdditionalProperties()).path("status");
-        Condition stalled = now.condition("Stalled").orElseThrow();
+        Condition stalledCondition = newStatus.condition("Stalled").orElseThrow();
         for (JsonNode condition : status.path("conditions")) {
-            if (condition.path("reason").asText().equals(stalled.reason())
-                    && condition.path("message").asText().equals(stalled.message())
-                    && condition.path("observedGeneration").asLong() == now.observedGeneration()) {
+            if (condition.path("reason").asText().equals(stalledCondition.reason())
+                    && condition.path("message").asText().equals(stalledCondition.message())
+                    && condition.path("observedGeneration").asLong() == newStatus.observedGeneration()) {
                 return;
             }
         }
-        ObjectNode reported = status.isObject() ? status.deepCopy() : JsonNodeFactory.instance.objectNode();
-        reported.put("observedGeneration", now.observedGeneration());
-        reported.set("conditions", CanonicalJson.tree(now.conditions()));
-        reported.set("rollout", CanonicalJson.tree(now.rollout()));
+        ObjectNode updatedStatus = status.isObject() ? status.deepCopy() : JsonNodeFactory.instance.objectNode();
+        updatedStatus.put("observedGeneration", newStatus.observedGeneration());
+        updatedStatus.set("conditions", CanonicalJson.tree(newStatus.conditions()));
+        updatedStatus.set("rollout", CanonicalJson.tree(newStatus.rollout()));
         LogEntry.of("the resource waits for a person")
                 .with(LogKey.ENSEMBLE, ResourceReader.id(resource))
-                .with(LogKey.REASON, stalled.reason() + ": " + stalled.message())
+                .with(LogKey.REASON, stalledCondition.reason() + ": " + stalledCondition.message())
                 .warn(LOG);
-        resources.replaceStatus(resource, reported);
+        resources.replaceStatus(resource, updatedStatus);
     }
 }

@@ -37,7 +37,7 @@ final class Resources {
 
     private final KubernetesClient client;
     private final ResourceInformers<GenericKubernetesResource> cache;
-    private final Map<EnsembleId, Long> written = new ConcurrentHashMap<>();
+    private final Map<EnsembleId, Long> writtenVersions = new ConcurrentHashMap<>();
 
     Resources(KubernetesClient client, ResourceInformers<GenericKubernetesResource> cache) {
         this.client = client;
@@ -73,7 +73,7 @@ final class Resources {
                     .inNamespace(namespace)
                     .list()
                     .getItems()
-                    .forEach(this::wrote);
+                    .forEach(this::recordWrite);
         } catch (KubernetesClientException e) {
             // A namespace whose Role was deleted after it was cached must not block the others.
             if (!new ApiFailure(e).refused()) {
@@ -84,73 +84,75 @@ final class Resources {
 
     Optional<GenericKubernetesResource> get(EnsembleId id) {
         if (!cache.synced(id.namespace())) {
-            return fresh(id);
+            return readFresh(id);
         }
-        Optional<Optional<GenericKubernetesResource>> cached =
-                WatchDelay.await(() -> cached(id), resource -> hasOurLastWrite(id, resource));
-        if (cached.isPresent()) {
-            return cached.get();
+        Optional<Optional<GenericKubernetesResource>> cachedResource =
+                WatchDelay.await(() -> readCached(id), resource -> includesLastWrite(id, resource));
+        if (cachedResource.isPresent()) {
+            return cachedResource.get();
         }
-        Long wrote = written.get(id);
-        Optional<GenericKubernetesResource> fresh = freshUnlessGone(id);
-        if (fresh.isEmpty() && cached(id).isEmpty()) {
-            written.remove(id, wrote);
+        Long writtenVersion = writtenVersions.get(id);
+        Optional<GenericKubernetesResource> freshResource = readFreshUnlessDeleted(id);
+        if (freshResource.isEmpty() && readCached(id).isEmpty()) {
+            writtenVersions.remove(id, writtenVersion);
         }
-        return fresh;
+        return freshResource;
     }
 
     /**
      * If the resource was deleted with its namespace, the daemon's Role is gone too, and the API server forbids the
      * read.
      */
-    private Optional<GenericKubernetesResource> freshUnlessGone(EnsembleId id) {
+    private Optional<GenericKubernetesResource> readFreshUnlessDeleted(EnsembleId id) {
         try {
-            return fresh(id);
+            return readFresh(id);
         } catch (KubernetesClientException e) {
-            if (new ApiFailure(e).refused() && cached(id).isEmpty()) {
+            if (new ApiFailure(e).refused() && readCached(id).isEmpty()) {
                 return Optional.empty();
             }
             throw e;
         }
     }
 
-    private Optional<GenericKubernetesResource> cached(EnsembleId id) {
+    private Optional<GenericKubernetesResource> readCached(EnsembleId id) {
         return cache.get(id.namespace(), id.name());
     }
 
-    private boolean hasOurLastWrite(EnsembleId id, Optional<GenericKubernetesResource> resource) {
-        Long wrote = written.get(id);
-        return wrote == null || resource.filter(read -> version(read) >= wrote).isPresent();
+    private boolean includesLastWrite(EnsembleId id, Optional<GenericKubernetesResource> resource) {
+        Long writtenVersion = writtenVersions.get(id);
+        return writtenVersion == null
+                || resource.filter(storedResource -> version(storedResource) >= writtenVersion)
+                        .isPresent();
     }
 
-    Optional<GenericKubernetesResource> fresh(EnsembleId id) {
+    Optional<GenericKubernetesResource> readFresh(EnsembleId id) {
         return Optional.ofNullable(handle(id).get());
     }
 
     /**
-     * Reads a resource and changes it. If a different client changes or deletes the resource concurrently, it is read
-     * again without the cache and the change is decided again.
+     * Reads a resource and changes it. If a different client changes or deletes the resource concurrently, the resource
+     * is read again without the cache and the change is retried.
      *
-     * @param change decides based on the resource it is given, and writes with that version as a precondition
+     * @param change inspects the given resource, and writes with its version as a precondition
      */
     void change(EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {
-        Optional<GenericKubernetesResource> read = get(id);
-        for (int attempt = 1; !tryChange(read, change, attempt == ATTEMPTS); attempt++) {
-            read = fresh(id);
+        Optional<GenericKubernetesResource> storedResource = get(id);
+        for (int attempt = 1; !tryChange(storedResource, change, attempt == ATTEMPTS); attempt++) {
+            storedResource = readFresh(id);
         }
     }
 
     private static boolean tryChange(
-            Optional<GenericKubernetesResource> read,
+            Optional<GenericKubernetesResource> storedResource,
             Consumer<Optional<GenericKubernetesResource>> change,
-            boolean last) {
+            boolean isLastAttempt) {
         try {
-            change.accept(read);
+            change.accept(storedResource);
             return true;
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            boolean wasOutdated = failure.isConflict() || (read.isPresent() && failure.notFound());
-            if (last || !wasOutdated) {
+            boolean wasOutdated = failure.isConflict() || (storedResource.isPresent() && failure.notFound());
+            if (isLastAttempt || !wasOutdated) {
                 throw e;
             }
             return false;
@@ -158,10 +160,11 @@ final class Resources {
     }
 
     /** Applies a resource, if it is unchanged since it was read. */
-    GenericKubernetesResource apply(Optional<GenericKubernetesResource> read, GenericKubernetesResource desired) {
-        return wrote(client.genericKubernetesResources(ClusterCache.RESOURCE)
+    GenericKubernetesResource apply(
+            Optional<GenericKubernetesResource> storedResource, GenericKubernetesResource desired) {
+        return recordWrite(client.genericKubernetesResources(ClusterCache.RESOURCE)
                 .inNamespace(desired.getMetadata().getNamespace())
-                .resource(Precondition.on(read, desired))
+                .resource(Precondition.on(storedResource, desired))
                 .fieldManager(FIELD_MANAGER)
                 .forceConflicts()
                 .serverSideApply());
@@ -179,17 +182,18 @@ final class Resources {
     }
 
     /** Replaces the whole spec, including other managers' fields, if the resource is unchanged since it was read. */
-    void replaceSpec(GenericKubernetesResource read, Object spec) {
-        ObjectNode replace = operation("replace", "/spec");
-        replace.set("value", client.getKubernetesSerialization().convertValue(spec, ObjectNode.class));
-        patch(read, handle(read), FIELD_MANAGER, replace);
+    void replaceSpec(GenericKubernetesResource storedResource, Object spec) {
+        ObjectNode replaceOperation = operation("replace", "/spec");
+        replaceOperation.set("value", client.getKubernetesSerialization().convertValue(spec, ObjectNode.class));
+        patch(storedResource, handle(storedResource), FIELD_MANAGER, replaceOperation);
     }
 
     /** Replaces the whole status, if the resource is unchanged since it was read, and returns the stored resource. */
-    GenericKubernetesResource replaceStatus(GenericKubernetesResource read, ObjectNode status) {
-        ObjectNode add = operation("add", "/status");
-        add.set("value", status);
-        return patch(read, handle(read).subresource("status"), RecentWrites.FIELD_MANAGER, add);
+    GenericKubernetesResource replaceStatus(GenericKubernetesResource storedResource, ObjectNode status) {
+        ObjectNode addOperation = operation("add", "/status");
+        addOperation.set("value", status);
+        return patch(
+                storedResource, handle(storedResource).subresource("status"), RecentWrites.FIELD_MANAGER, addOperation);
     }
 
     /**
@@ -197,13 +201,13 @@ final class Resources {
      * it, so that a mismatch is a conflict (409) rather than an invalid patch (422).
      */
     private GenericKubernetesResource patch(
-            GenericKubernetesResource read,
+            GenericKubernetesResource storedResource,
             EditReplacePatchable<GenericKubernetesResource> target,
             String manager,
             ObjectNode operation) {
         ObjectNode version = operation("replace", "/metadata/resourceVersion");
-        version.put("value", read.getMetadata().getResourceVersion());
-        return wrote(target.patch(
+        version.put("value", storedResource.getMetadata().getResourceVersion());
+        return recordWrite(target.patch(
                 new PatchContext.Builder()
                         .withPatchType(PatchType.JSON)
                         .withFieldManager(manager)
@@ -212,37 +216,42 @@ final class Resources {
     }
 
     /** Merges metadata, if the resource is unchanged since it was read. */
-    GenericKubernetesResource patchMetadata(GenericKubernetesResource read, Map<String, ?> metadata) {
-        Map<String, Object> merged = new TreeMap<>(metadata);
-        merged.putAll(Precondition.metadata(read));
-        return wrote(handle(read)
+    GenericKubernetesResource patchMetadata(GenericKubernetesResource storedResource, Map<String, ?> metadata) {
+        Map<String, Object> mergedMetadata = new TreeMap<>(metadata);
+        mergedMetadata.putAll(Precondition.metadata(storedResource));
+        return recordWrite(handle(storedResource)
                 .patch(
                         new PatchContext.Builder()
                                 .withPatchType(PatchType.JSON_MERGE)
                                 .withFieldManager(FIELD_MANAGER)
                                 .build(),
-                        client.getKubernetesSerialization().asJson(Map.of("metadata", merged))));
+                        client.getKubernetesSerialization().asJson(Map.of("metadata", mergedMetadata))));
     }
 
     /**
-     * Deletes a resource in any version; a finalizer may delay the deletion. The version is not a precondition, because
-     * the status may be written at any moment and the teardown reads the resource again anyway.
+     * Deletes a resource regardless of its version; a finalizer may delay the deletion. The version is not a
+     * precondition, because the status may be written at any moment and the teardown reads the resource again anyway.
      */
-    void delete(GenericKubernetesResource read) {
-        Precondition.delete(client, ClusterCache.RESOURCE.getPlural(), read);
-        EnsembleId id = ResourceReader.id(read);
-        fresh(id).ifPresentOrElse(this::wrote, () -> written.merge(id, version(read) + 1, Math::max));
+    void delete(GenericKubernetesResource storedResource) {
+        Precondition.delete(client, ClusterCache.RESOURCE.getPlural(), storedResource);
+        EnsembleId id = ResourceReader.id(storedResource);
+        readFresh(id)
+                .ifPresentOrElse(
+                        this::recordWrite, () -> writtenVersions.merge(id, version(storedResource) + 1, Math::max));
     }
 
     private static ObjectNode operation(String name, String path) {
         return JsonNodeFactory.instance.objectNode().put("op", name).put("path", path);
     }
 
-    /** The client reads a resource before it patches it by name, which a handle on the object avoids. */
-    private Resource<GenericKubernetesResource> handle(GenericKubernetesResource read) {
+    /**
+     * Returns a handle that is bound to the object. With only a name, the client would read the resource before
+     * patching it.
+     */
+    private Resource<GenericKubernetesResource> handle(GenericKubernetesResource storedResource) {
         return client.genericKubernetesResources(ClusterCache.RESOURCE)
-                .inNamespace(read.getMetadata().getNamespace())
-                .resource(read);
+                .inNamespace(storedResource.getMetadata().getNamespace())
+                .resource(storedResource);
     }
 
     private Resource<GenericKubernetesResource> handle(EnsembleId id) {
@@ -252,11 +261,11 @@ final class Resources {
     }
 
     /** Records a write. The client returns null for a patch of a resource that no longer exists. */
-    private GenericKubernetesResource wrote(GenericKubernetesResource resource) {
+    private GenericKubernetesResource recordWrite(GenericKubernetesResource resource) {
         if (resource == null) {
             throw new WriteConflictException("the resource does not exist any more; expected it as it was read", null);
         }
-        written.merge(ResourceReader.id(resource), version(resource), Math::max);
+        writtenVersions.merge(ResourceReader.id(resource), version(resource), Math::max);
         return resource;
     }
 

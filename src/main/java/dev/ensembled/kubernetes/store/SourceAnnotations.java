@@ -41,7 +41,7 @@ final class SourceAnnotations {
         annotations.put(MESSAGE, Objects.requireNonNullElse(source.message(), ""));
         annotations.put(ORIGIN, Objects.requireNonNullElse(source.origin(), ""));
         annotations.put(INSTALLATION, Objects.requireNonNullElse(source.installation(), ""));
-        annotations.put(REMOVAL, text(source.removal()));
+        annotations.put(REMOVAL, formatRemoval(source.removal()));
         return annotations;
     }
 
@@ -54,13 +54,13 @@ final class SourceAnnotations {
                 annotations.getOrDefault(COMMIT, ""),
                 annotations.getOrDefault(PATH, ""),
                 annotations.get(STATE),
-                orNull(annotations.get(MESSAGE)),
-                orNull(annotations.get(ORIGIN)),
-                orNull(annotations.get(INSTALLATION)),
-                removal(annotations.getOrDefault(REMOVAL, ""))));
+                emptyToNull(annotations.get(MESSAGE)),
+                emptyToNull(annotations.get(ORIGIN)),
+                emptyToNull(annotations.get(INSTALLATION)),
+                parseRemoval(annotations.getOrDefault(REMOVAL, ""))));
     }
 
-    private static String text(PendingRemoval removal) {
+    private static String formatRemoval(PendingRemoval removal) {
         return removal == null
                 ? ""
                 : removal.commit() + " " + removal.ensembles() + (removal.deletes() ? " delete" : " orphan");
@@ -70,7 +70,7 @@ final class SourceAnnotations {
      * Parses a removal that awaits confirmation. Returns null if the text is invalid; the next commit that is read then
      * decides the removal again.
      */
-    private static PendingRemoval removal(String text) {
+    private static PendingRemoval parseRemoval(String text) {
         Matcher parts = REMOVAL_FORMAT.matcher(text);
         return parts.matches()
                 ? new PendingRemoval(
@@ -80,7 +80,7 @@ final class SourceAnnotations {
                 : null;
     }
 
-    private static String orNull(String value) {
+    private static String emptyToNull(String value) {
         return value == null || value.isEmpty() ? null : value;
     }
 }

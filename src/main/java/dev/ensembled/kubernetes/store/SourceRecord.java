@@ -28,7 +28,7 @@ public final class SourceRecord {
     private final KubernetesClient client;
     private final String namespace;
     private final String key;
-    private Optional<String> known = Optional.empty();
+    private Optional<String> lastKnownText = Optional.empty();
 
     /**
      * Creates the record of one source.
@@ -50,10 +50,10 @@ public final class SourceRecord {
      */
     public Optional<String> read() throws IOException {
         try {
-            known = text(stored());
-            return known;
+            lastKnownText = extractText(readConfigMap());
+            return lastKnownText;
         } catch (KubernetesClientException e) {
-            throw failed(e);
+            throw toIoException(e);
         }
     }
 
@@ -69,31 +69,31 @@ public final class SourceRecord {
                         .with(LogKey.NAME, place())
                         .debug(LOG);
             }
-            known = Optional.of(text);
+            lastKnownText = Optional.of(text);
         } catch (KubernetesClientException e) {
-            throw failed(e);
+            throw toIoException(e);
         }
     }
 
     /** Returns false if a different source wrote to the ConfigMap concurrently. */
-    private boolean tryWrite(String text, boolean last) throws IOException {
-        Optional<ConfigMap> stored = stored();
-        if (!text(stored).equals(known)) {
+    private boolean tryWrite(String text, boolean isLastAttempt) throws IOException {
+        Optional<ConfigMap> storedMap = readConfigMap();
+        if (!extractText(storedMap).equals(lastKnownText)) {
             throw new IOException(place() + " was written by another daemon; expected the record that was read");
         }
         try {
-            apply(stored, text);
+            apply(storedMap, text);
             return true;
         } catch (KubernetesClientException e) {
-            if (last || !new ApiFailure(e).isConflict()) {
+            if (isLastAttempt || !new ApiFailure(e).isConflict()) {
                 throw e;
             }
             return false;
         }
     }
 
-    private void apply(Optional<ConfigMap> stored, String text) {
-        ConfigMap map = new ConfigMapBuilder()
+    private void apply(Optional<ConfigMap> storedMap, String text) {
+        ConfigMap configMap = new ConfigMapBuilder()
                 .withNewMetadata()
                 .withName(NAME)
                 .withNamespace(namespace)
@@ -101,23 +101,24 @@ public final class SourceRecord {
                 .endMetadata()
                 .withData(Map.of(key, text))
                 .build();
-        client.resource(Precondition.on(stored, map))
+        client.resource(Precondition.on(storedMap, configMap))
                 .fieldManager("ensembled-" + key)
                 .forceConflicts()
                 .serverSideApply();
     }
 
-    private Optional<ConfigMap> stored() {
+    private Optional<ConfigMap> readConfigMap() {
         return Optional.ofNullable(
                 client.configMaps().inNamespace(namespace).withName(NAME).get());
     }
 
-    private Optional<String> text(Optional<ConfigMap> stored) {
-        return stored.flatMap(map -> Optional.ofNullable(map.getData()))
+    private Optional<String> extractText(Optional<ConfigMap> storedMap) {
+        return storedMap
+                .flatMap(configMap -> Optional.ofNullable(configMap.getData()))
                 .flatMap(data -> Optional.ofNullable(data.get(key)));
     }
 
-    private static IOException failed(KubernetesClientException e) {
+    private static IOException toIoException(KubernetesClientException e) {
         ApiFailure failure = new ApiFailure(e);
         String hint =
                 failure.refused() ? "; apply the Role " + NAME + " of k8s/base in the namespace of the daemon" : "";

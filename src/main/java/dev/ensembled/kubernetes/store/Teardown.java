@@ -36,12 +36,12 @@ public record Teardown(KubernetesClient client) {
      * either made a mistake or wants it recreated: Git restores the resource, and the servers are not affected. An
      * orphaned ensemble is no longer defined in Git, and its status warns that deleting the resource removes it.
      *
-     * @param git whether ensembled has a Git source
+     * @param hasGitSource whether ensembled has a Git source
      */
-    static boolean wanted(GenericKubernetesResource resource, boolean git) {
+    static boolean isRequired(GenericKubernetesResource resource, boolean hasGitSource) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of());
-        boolean definedByGit = git
+        boolean definedByGit = hasGitSource
                 && SourceAnnotations.read(annotations)
                         .filter(source -> !SourceState.isReleased(source))
                         .isPresent();
@@ -62,14 +62,14 @@ public record Teardown(KubernetesClient client) {
 
     private boolean deleteVolumes(ObjectNames names, BooleanSupplier isStillDue) {
         Claims claims = new Claims(client);
-        List<PersistentVolumeClaim> read = claims.of(names, member -> true);
-        if (read.isEmpty()) {
+        List<PersistentVolumeClaim> volumeClaims = claims.of(names, member -> true);
+        if (volumeClaims.isEmpty()) {
             return true;
         }
         if (!isStillDue.getAsBoolean()) {
             return false;
         }
-        Outcome outcome = claims.delete(names, read);
+        Outcome outcome = claims.delete(names, volumeClaims);
         if (!outcome.isApplied() && !outcome.isStale()) {
             throw new PlatformRejectionException(
                     "the ensemble was removed, but not its volumes: " + outcome.reason()
@@ -81,24 +81,25 @@ public record Teardown(KubernetesClient client) {
     }
 
     private boolean deleteObjects(ObjectNames names, BooleanSupplier isStillDue) {
-        EnsembleObjects live = new FreshObjects(client).read(names);
-        List<HasMetadata> managed = Stream.concat(
-                        live.all()
+        EnsembleObjects liveObjects = new FreshObjects(client).read(names);
+        List<HasMetadata> managedObjects = Stream.concat(
+                        liveObjects
+                                .all()
                                 .filter(object -> !object.getKind().equals("Pod"))
                                 .filter(names::isOurs),
-                        dataPods(names))
+                        listDataPods(names))
                 .toList();
-        List<HasMetadata> remaining = managed.stream()
+        List<HasMetadata> undeletedObjects = managedObjects.stream()
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null)
                 .toList();
-        if (!remaining.isEmpty() && isStillDue.getAsBoolean()) {
-            remaining.forEach(object -> delete(names, object));
+        if (!undeletedObjects.isEmpty() && isStillDue.getAsBoolean()) {
+            undeletedObjects.forEach(object -> delete(names, object));
         }
-        return managed.isEmpty() && live.pods().isEmpty();
+        return managedObjects.isEmpty() && liveObjects.pods().isEmpty();
     }
 
     /** Data pods belong to no StatefulSet, so they have to be deleted explicitly. */
-    private Stream<Pod> dataPods(ObjectNames names) {
+    private Stream<Pod> listDataPods(ObjectNames names) {
         return client
                 .pods()
                 .inNamespace(names.id().namespace())

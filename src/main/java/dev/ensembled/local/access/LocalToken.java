@@ -14,8 +14,8 @@ import java.util.Base64;
  * the machine can also reach the loopback address. Thread-safe.
  */
 public final class LocalToken {
-    private static final String NAME = "token";
-    private static final int BYTES = 32;
+    private static final String FILE_NAME = "token";
+    private static final int TOKEN_BYTES = 32;
 
     private final byte[] token;
 
@@ -25,9 +25,9 @@ public final class LocalToken {
 
     /** Generates a new token for a state directory, replacing any previous one. */
     public static LocalToken create(Path dir) throws IOException {
-        byte[] random = new byte[BYTES];
-        new SecureRandom().nextBytes(random);
-        byte[] token = Base64.getUrlEncoder().withoutPadding().encode(random);
+        byte[] randomBytes = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(randomBytes);
+        byte[] token = Base64.getUrlEncoder().withoutPadding().encode(randomBytes);
         Files.createDirectories(dir);
         DurableFile.replaceSecret(of(dir), token);
         return new LocalToken(token);
@@ -35,7 +35,7 @@ public final class LocalToken {
 
     /** Returns the path of the file in a state directory. */
     public static Path of(Path dir) {
-        return dir.resolve(NAME);
+        return dir.resolve(FILE_NAME);
     }
 
     /** Returns the token in a state directory. */
@@ -44,7 +44,7 @@ public final class LocalToken {
     }
 
     /** Whether the token that a client presented is correct. */
-    public boolean has(String presented) {
-        return MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8));
+    public boolean has(String candidate) {
+        return MessageDigest.isEqual(token, candidate.getBytes(StandardCharsets.UTF_8));
     }
 }

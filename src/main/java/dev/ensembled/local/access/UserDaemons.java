@@ -31,11 +31,11 @@ public record UserDaemons(Path registry) {
 
     /** The registry of the current user, under the XDG state directory. */
     public static UserDaemons ofThisUser() {
-        Path state = Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
+        Path stateHome = Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
                 .map(Path::of)
                 .filter(Path::isAbsolute)
                 .orElseGet(() -> Path.of(System.getProperty("user.home"), ".local", "state"));
-        return new UserDaemons(state.resolve("ensembled").resolve("daemons"));
+        return new UserDaemons(stateHome.resolve("ensembled").resolve("daemons"));
     }
 
     /** Adds a daemon, and removes those whose state directory is gone. */
@@ -46,7 +46,7 @@ public record UserDaemons(Path registry) {
         Files.createDirectories(
                 registry, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         for (Path file : files()) {
-            if (read(file).filter(each -> Files.isDirectory(each.dir())).isEmpty()) {
+            if (read(file).filter(entry -> Files.isDirectory(entry.dir())).isEmpty()) {
                 Files.deleteIfExists(file);
             }
         }
@@ -58,7 +58,7 @@ public record UserDaemons(Path registry) {
         try {
             Files.deleteIfExists(file(dir));
         } catch (IOException e) {
-            // Harmless: the entry is ignored once its directory is unlocked
+            // This is harmless, because the entry is ignored once its directory is unlocked.
         }
     }
 
@@ -68,7 +68,7 @@ public record UserDaemons(Path registry) {
             return files().stream()
                     .flatMap(file -> read(file).stream())
                     .filter(daemon -> DirectoryLock.isHeld(daemon.dir()))
-                    .sorted((one, other) -> one.dir().compareTo(other.dir()))
+                    .sorted((left, right) -> left.dir().compareTo(right.dir()))
                     .toList();
         } catch (IOException e) {
             return List.of(); // the user can still name a directory or a cluster explicitly
@@ -88,7 +88,7 @@ public record UserDaemons(Path registry) {
         }
     }
 
-    /** Empty if the file cannot be read, or was just removed. */
+    /** Reads an entry; empty if the file cannot be read or was just removed. */
     private static Optional<Entry> read(Path file) {
         try {
             return new JsonFile(file, REMEDY)

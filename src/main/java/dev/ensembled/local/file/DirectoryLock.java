@@ -33,7 +33,7 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(channel);
     }
 
-    /** Whether a daemon uses the directory. Briefly takes a shared lock, and creates no files. */
+    /** Whether a daemon is using the directory. Briefly takes a shared lock, and creates no files. */
     public static boolean isHeld(Path dir) {
         Path file = dir.resolve("daemon.lock");
         if (!Files.isRegularFile(file)) {

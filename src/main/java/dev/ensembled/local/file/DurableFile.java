@@ -13,17 +13,17 @@ public final class DurableFile {
     private DurableFile() {}
 
     public static void replace(Path file, byte[] content) throws IOException {
-        Path temporary = temporary(file);
-        Files.deleteIfExists(temporary);
-        writeAndRename(temporary, file, content);
+        Path tempFile = tempFileFor(file);
+        Files.deleteIfExists(tempFile);
+        writeAndRename(tempFile, file, content);
     }
 
     /** Like {@code replace}, but the file is never readable by other users. */
     public static void replaceSecret(Path file, byte[] content) throws IOException {
-        Path temporary = temporary(file);
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        writeAndRename(temporary, file, content);
+        Path tempFile = tempFileFor(file);
+        Files.deleteIfExists(tempFile);
+        Files.createFile(tempFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        writeAndRename(tempFile, file, content);
     }
 
     /** Flushes the content of a file to disk. */
@@ -31,16 +31,16 @@ public final class DurableFile {
         force(file, StandardOpenOption.WRITE);
     }
 
-    private static Path temporary(Path file) {
+    private static Path tempFileFor(Path file) {
         return file.resolveSibling(file.getFileName() + ".next");
     }
 
-    private static void writeAndRename(Path temporary, Path file, byte[] content) throws IOException {
-        Files.write(temporary, content);
+    private static void writeAndRename(Path tempFile, Path file, byte[] content) throws IOException {
+        Files.write(tempFile, content);
         // Without the first sync, a power loss could leave the new file empty. Without the second, the old file could
         // reappear after the write was reported as done.
-        force(temporary, StandardOpenOption.WRITE);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        force(tempFile, StandardOpenOption.WRITE);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         force(file.getParent(), StandardOpenOption.READ);
     }
 

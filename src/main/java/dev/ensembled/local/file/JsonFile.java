@@ -47,7 +47,7 @@ public record JsonFile(Path path, String remedy) {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JsonProcessingException e) {
-            throw new UnreadableFileException(path, reason(e), remedy, e);
+            throw new UnreadableFileException(path, describeParseError(e), remedy, e);
         } catch (UnreadableFileException e) {
             throw e;
         } catch (IOException e) {
@@ -64,7 +64,7 @@ public record JsonFile(Path path, String remedy) {
                 StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static String reason(JsonProcessingException e) {
+    private static String describeParseError(JsonProcessingException e) {
         String location =
                 e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr();
         return "truncated or invalid JSON" + location + " (" + SafeText.of(e.getOriginalMessage()) + ")";

@@ -45,12 +45,12 @@ public record CopyProcess(ServerDirectory files) {
         Path terminationMessage = files.dir().resolve("last-words");
         ProcessBuilder builder =
                 command.builder(files, target, UUID.randomUUID().toString());
-        List<String> learner = builder.command();
-        List<String> line = new ArrayList<>(List.of("bash", script.toString()));
-        line.addAll(learner);
-        line.add("--");
-        line.addAll(learner.subList(0, learner.size() - 1));
-        builder.command(line);
+        List<String> learnerCommand = builder.command();
+        List<String> commandLine = new ArrayList<>(List.of("bash", script.toString()));
+        commandLine.addAll(learnerCommand);
+        commandLine.add("--");
+        commandLine.addAll(learnerCommand.subList(0, learnerCommand.size() - 1));
+        builder.command(commandLine);
         builder.environment().put("ENSEMBLED_DATA", files.data().toString());
         builder.environment().put("ENSEMBLED_DATALOG", files.datalog().toString());
         builder.environment().put("ENSEMBLED_LOGS", files.logs().toString());
@@ -65,25 +65,28 @@ public record CopyProcess(ServerDirectory files) {
                     .put("ENSEMBLED_SOURCE_OWNER", member.identity().toString());
             builder.environment().put("ENSEMBLED_ENSEMBLE", ensemble.toString());
         });
-        int code = builder.start().waitFor();
-        if (code != 0) {
+        int exitCode = builder.start().waitFor();
+        if (exitCode != 0) {
             throw new IOException(
                     Files.exists(terminationMessage)
                             ? Files.readString(terminationMessage).strip()
-                            : "the script that makes the backup ended with code " + code);
+                            : "the script that makes the backup ended with code " + exitCode);
         }
         return files.data().resolve(CopyScript.DIRECTORY);
     }
 
-    /** Kills all processes of the copy, including those that an earlier daemon started, and deletes the directory. */
+    /**
+     * Kills all processes that belong to the copy, including those that an earlier daemon started, and deletes the
+     * directory.
+     */
     public void end() throws IOException {
-        // Loops, because the script may start another server before it is killed.
-        List<ProcessHandle> running = ProcessRecord.runningBelow(files.dir()).toList();
-        while (!running.isEmpty()) {
-            for (ProcessHandle process : running) {
+        // Repeat until none is left, because the script may start another server before it is killed.
+        List<ProcessHandle> processes = ProcessRecord.runningBelow(files.dir()).toList();
+        while (!processes.isEmpty()) {
+            for (ProcessHandle process : processes) {
                 ServerProcess.kill(process);
             }
-            running = ProcessRecord.runningBelow(files.dir()).toList();
+            processes = ProcessRecord.runningBelow(files.dir()).toList();
         }
         ServerDirectory.delete(files.dir());
     }

@@ -28,8 +28,8 @@ public record Directories(Path servers) {
     /** All ensembles that have a directory. */
     public List<EnsembleId> ensembles() throws IOException {
         List<EnsembleId> ensembles = new ArrayList<>();
-        for (String namespace : names(servers)) {
-            for (String name : names(servers.resolve(namespace))) {
+        for (String namespace : listSubdirectories(servers)) {
+            for (String name : listSubdirectories(servers.resolve(namespace))) {
                 ensembles.add(new EnsembleId(namespace, name));
             }
         }
@@ -39,7 +39,7 @@ public record Directories(Path servers) {
     /** The ids of the servers that may have data, including servers that were removed from the ensemble. */
     public SortedSet<Integer> withData(EnsembleId ensemble) throws IOException {
         SortedSet<Integer> ids = new TreeSet<>();
-        for (String name : names(of(ensemble))) {
+        for (String name : listSubdirectories(of(ensemble))) {
             if (name.matches("[1-9][0-9]{0,5}")) {
                 int id = Integer.parseInt(name);
                 if (new ServerDisk(files(ensemble, id), ensemble, id).isNotEmpty()) {
@@ -50,7 +50,7 @@ public record Directories(Path servers) {
         return ids;
     }
 
-    private static List<String> names(Path parent) throws IOException {
+    private static List<String> listSubdirectories(Path parent) throws IOException {
         if (!Files.isDirectory(parent)) {
             return List.of();
         }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
  */
 public final class LocalServices {
     private static final String SECURE_PORT = "secureClientPort";
-    private static final String ENABLED = "admin.enableServer";
-    private static final String PROVIDER = "metricsProvider.className";
+    private static final String ADMIN_ENABLED = "admin.enableServer";
+    private static final String METRICS_PROVIDER = "metricsProvider.className";
     private static final String PROMETHEUS = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
 
     private LocalServices() {}
@@ -24,7 +24,7 @@ public final class LocalServices {
             settings.put("admin.serverAddress", Ports.LOOPBACK);
             settings.put("admin.serverPort", Integer.toString(ports.admin()));
         }
-        if (config.containsKey(PROVIDER)) {
+        if (config.containsKey(METRICS_PROVIDER)) {
             settings.put("metricsProvider.httpHost", Ports.LOOPBACK);
             settings.put("metricsProvider.httpPort", Integer.toString(ports.metrics()));
         }
@@ -39,10 +39,10 @@ public final class LocalServices {
     public static SortedMap<String, String> addresses(Map<String, String> config, Ports ports) {
         SortedMap<String, String> addresses = new TreeMap<>();
         if (hasAdmin(config)) {
-            addresses.put("admin", address(ports.admin(), config.getOrDefault("admin.commandURL", "/commands")));
+            addresses.put("admin", httpUrl(ports.admin(), config.getOrDefault("admin.commandURL", "/commands")));
         }
-        if (PROMETHEUS.equals(config.get(PROVIDER))) {
-            addresses.put("metrics", address(ports.metrics(), "/metrics"));
+        if (PROMETHEUS.equals(config.get(METRICS_PROVIDER))) {
+            addresses.put("metrics", httpUrl(ports.metrics(), "/metrics"));
         }
         if (config.containsKey(SECURE_PORT)) {
             addresses.put(ServerTls.PORT_NAME, Ports.LOOPBACK + ":" + ports.secure());
@@ -50,11 +50,11 @@ public final class LocalServices {
         return addresses;
     }
 
-    private static String address(int port, String path) {
+    private static String httpUrl(int port, String path) {
         return "http://" + Ports.LOOPBACK + ":" + port + path;
     }
 
     private static boolean hasAdmin(Map<String, String> config) {
-        return "true".equals(config.get(ENABLED));
+        return "true".equals(config.get(ADMIN_ENABLED));
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record Ports(int client, int quorum, int election, int admin, int metrics, int secure) {
     public static final String LOOPBACK = "127.0.0.1";
-    /** The number of ports of one server. */
+    /** The number of ports per server. */
     public static final int PER_SERVER = 6;
 
     private static final Pattern MEMBER = Pattern.compile(
@@ -30,9 +30,9 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
 
     private static final byte[] LOOPBACK_BYTES = {127, 0, 0, 1};
 
-    /** Consecutive ports for one server. */
-    public static Ports from(int first) {
-        return new Ports(first, first + 1, first + 2, first + 3, first + 4, first + 5);
+    /** Returns consecutive ports for one server. */
+    public static Ports from(int firstPort) {
+        return new Ports(firstPort, firstPort + 1, firstPort + 2, firstPort + 3, firstPort + 4, firstPort + 5);
     }
 
     /** Parses the ports of each server in a membership, by server id. Ports that a membership does not list are 0. */
@@ -40,12 +40,12 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return MEMBER.matcher(text)
                 .results()
                 .collect(Collectors.toMap(
-                        server -> number(server, 1),
-                        server -> new Ports(number(server, 4), number(server, 2), number(server, 3), 0, 0, 0),
+                        server -> intGroup(server, 1),
+                        server -> new Ports(intGroup(server, 4), intGroup(server, 2), intGroup(server, 3), 0, 0, 0),
                         (first, second) -> first));
     }
 
-    private static int number(MatchResult server, int group) {
+    private static int intGroup(MatchResult server, int group) {
         return Integer.parseInt(server.group(group));
     }
 
@@ -53,15 +53,15 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return admin != 0 && metrics != 0 && secure != 0;
     }
 
-    /** Keeps the assigned ports, and fills in the missing ones from {@code free}. */
-    public Ports completedFrom(Ports free) {
+    /** Keeps the assigned ports, and fills in the missing ones from {@code freePorts}. */
+    public Ports completedFrom(Ports freePorts) {
         return new Ports(
                 client,
                 quorum,
                 election,
-                admin == 0 ? free.admin : admin,
-                metrics == 0 ? free.metrics : metrics,
-                secure == 0 ? free.secure : secure);
+                admin == 0 ? freePorts.admin : admin,
+                metrics == 0 ? freePorts.metrics : metrics,
+                secure == 0 ? freePorts.secure : secure);
     }
 
     /** All assigned ports. */
@@ -76,7 +76,7 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return new Endpoint(LOOPBACK, quorum, election, LOOPBACK, client);
     }
 
-    /** One of these ports that is currently in use; empty if all are free. */
+    /** Returns the first of these ports that is currently in use; empty if all are free. */
     public Optional<Integer> portInUse() {
         return all().stream().filter(port -> !isFree(port)).findFirst();
     }

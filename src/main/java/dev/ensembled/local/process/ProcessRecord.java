@@ -34,10 +34,10 @@ public record ProcessRecord(
     }
 
     /**
-     * Searches command lines for a server that runs in a directory without a readable record. Its revision is unknown,
-     * so it counts as outdated; what matters is to know that it is running.
+     * Searches process command lines for a server that is running in a directory without a readable record. The
+     * server's revision is unknown, so it counts as outdated.
      */
-    static Optional<ProcessRecord> foundIn(Path dir, Instant now) {
+    static Optional<ProcessRecord> findIn(Path dir, Instant now) {
         return runningBelow(dir)
                 .flatMap(process -> uidOf(process).stream()
                         .map(uid -> new ProcessRecord(
@@ -66,7 +66,7 @@ public record ProcessRecord(
         return ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())
                 .flatMap(line -> DIRECTORY.matcher(line).results().limit(1))
-                .map(place -> new ServerDirectory(Path.of(place.group(1))));
+                .map(match -> new ServerDirectory(Path.of(match.group(1))));
     }
 
     private static Optional<String> uidOf(ProcessHandle process) {
@@ -74,8 +74,8 @@ public record ProcessRecord(
         return uid.find() ? Optional.of(uid.group(1)) : Optional.empty();
     }
 
-    /** The record of a new instance, created now. */
-    static ProcessRecord fresh(ServerConfiguration target, Instant now) {
+    /** Creates the record for a new instance. */
+    static ProcessRecord create(ServerConfiguration target, Instant now) {
         return new ProcessRecord(UUID.randomUUID().toString(), null, null, now, target.revision(), target.aspects());
     }
 
@@ -84,17 +84,17 @@ public record ProcessRecord(
         return pid == null && revision.equals(other.revision);
     }
 
-    ProcessRecord startedAs(ProcessHandle process) {
+    ProcessRecord withProcess(ProcessHandle process) {
         return new ProcessRecord(
                 uid, process.pid(), process.info().startInstant().orElse(null), created, revision, aspects);
     }
 
     /**
-     * The process, if it is still running. The OS reuses process ids, so the start time and the UID on the command line
-     * must match too. If the daemon was killed before it recorded the process id, all processes are searched for the
-     * UID.
+     * Returns the process, if it is still running. The OS reuses process ids, so the start time and the UID on the
+     * command line must match too. If the daemon was killed before it recorded the process id, all processes are
+     * searched for the UID.
      */
-    Optional<ProcessHandle> running() {
+    Optional<ProcessHandle> findProcess() {
         if (pid == null) {
             return ProcessHandle.allProcesses().filter(this::hasUid).findFirst();
         }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  *
  * @param settings zoo.cfg settings
  * @param users the content of the JAAS file; empty if there are no users
- * @param aspects digests of the TLS setup and of the users, by the aspect name that a plan gives as the reason for a
- *     restart
+ * @param aspects digests of the TLS setup and the users, keyed by aspect name. A plan shows that name as the restart
+ *     reason
  */
 public record Security(SortedMap<String, String> settings, String users, SortedMap<String, String> aspects) {
     /** No TLS and no users. */
@@ -42,14 +42,14 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
         settings.putAll(users.settings());
         SortedMap<String, String> aspects = new TreeMap<>(tls.aspects());
         aspects.putAll(users.aspects());
-        return new Security(settings, passwords.isEmpty() ? "" : jaas(passwords), aspects);
+        return new Security(settings, passwords.isEmpty() ? "" : renderJaas(passwords), aspects);
     }
 
     /**
      * Returns the key store and trust store settings, with their paths rebased on the given state directory. The
      * directory may have been moved or copied since the paths were stored.
      */
-    Map<String, String> storesIn(Path stateDirectory) {
+    Map<String, String> storeSettings(Path stateDirectory) {
         Map<String, String> stores = new TreeMap<>();
         settings.forEach((key, value) -> {
             Matcher store = STORE.matcher(value);
@@ -61,7 +61,7 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
     }
 
     /** Quotes passwords the same way as {@code start.sh} does in a cluster. */
-    private static String jaas(Map<String, String> passwords) {
+    private static String renderJaas(Map<String, String> passwords) {
         StringBuilder text =
                 new StringBuilder("Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required");
         new TreeMap<>(passwords).forEach((user, password) -> text.append("\n  user_")

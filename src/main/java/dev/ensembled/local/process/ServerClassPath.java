@@ -25,7 +25,7 @@ import org.apache.zookeeper.Version;
  * run without AdminServer and metrics.
  */
 public record ServerClassPath(List<Path> jars) {
-    private static final List<String> NEEDED = List.of(
+    private static final List<String> REQUIRED_CLASSES = List.of(
             "org.apache.zookeeper.server.quorum.QuorumPeerMain",
             "org.apache.jute.Record",
             "org.slf4j.LoggerFactory",
@@ -61,30 +61,32 @@ public record ServerClassPath(List<Path> jars) {
     }
 
     /**
-     * Finds the jars for the version of ZooKeeper that the daemon was built with.
+     * Finds the jars for the ZooKeeper version that the daemon was built with.
      *
      * @throws IllegalStateException if the daemon was packaged without one of the jars
      */
     public static ServerClassPath find() {
         Set<Path> jars = new LinkedHashSet<>();
-        NEEDED.forEach(name -> jars.add(jarOf(name)));
-        extras().filter(ServerClassPath::isJar).forEach(jars::add);
+        REQUIRED_CLASSES.forEach(name -> jars.add(jarOf(name)));
+        listExtraFiles().filter(ServerClassPath::isJar).forEach(jars::add);
         return new ServerClassPath(List.copyOf(jars));
     }
 
     /** Returns the class path for one of the {@link #versions()}, with that version's jars first. */
-    ServerClassPath of(String version) {
-        Stream<Path> own =
-                extras().filter(directory -> directory.endsWith(version)).flatMap(ServerClassPath::list);
-        return new ServerClassPath(
-                Stream.concat(own.filter(ServerClassPath::isJar), jars.stream()).toList());
+    ServerClassPath forVersion(String version) {
+        Stream<Path> versionFiles = listExtraFiles()
+                .filter(directory -> directory.endsWith(version))
+                .flatMap(ServerClassPath::list);
+        return new ServerClassPath(Stream.concat(versionFiles.filter(ServerClassPath::isJar), jars.stream())
+                .toList());
     }
 
-    /** The versions of ZooKeeper that local mode can run, the newest last. */
+    /** The ZooKeeper versions that local mode can run, the newest last. */
     public static List<String> versions() {
-        Stream<String> earlier = extras().filter(Files::isDirectory)
+        Stream<String> olderVersions = listExtraFiles()
+                .filter(Files::isDirectory)
                 .map(directory -> directory.getFileName().toString());
-        return Stream.concat(earlier, Stream.of(Version.getVersion())).toList();
+        return Stream.concat(olderVersions, Stream.of(Version.getVersion())).toList();
     }
 
     /** Whether a class is available to the servers, in one of the jars or in the JDK. */
@@ -106,7 +108,7 @@ public record ServerClassPath(List<Path> jars) {
      * Lists {@code local-servers}, which is at most three levels above the daemon's classes. Those are in {@code
      * lib/app} in a distribution, and in {@code target/quarkus-app/app} or {@code target/classes} in a build.
      */
-    private static Stream<Path> extras() {
+    private static Stream<Path> listExtraFiles() {
         return Stream.iterate(jarOf(ServerClassPath.class.getName()).getParent(), Objects::nonNull, Path::getParent)
                 .limit(3)
                 .map(parent -> parent.resolve("local-servers"))
@@ -140,7 +142,7 @@ public record ServerClassPath(List<Path> jars) {
     }
 
     /** The value of the environment variable CLASSPATH. */
-    String joined() {
+    String toClassPathString() {
         return jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public record ServerCommand(ServerClassPath classPath) {
     /** The only environment variables that servers inherit. They describe the machine and its user. */
-    private static final Set<String> INHERITED = Set.of(
+    private static final Set<String> INHERITED_VARIABLES = Set.of(
             "PATH",
             "HOME",
             "USER",
@@ -47,65 +47,67 @@ public record ServerCommand(ServerClassPath classPath) {
      * The Java executable for a new server. This is the daemon's own or, if an upgrade has removed that, the one that
      * the launcher would choose now. Empty if there is none.
      */
-    static Optional<Path> java() {
-        Stream<Path> home = Stream.ofNullable(System.getenv("JAVA_HOME")).map(dir -> Path.of(dir, "bin", "java"));
-        Stream<Path> path = Stream.ofNullable(System.getenv("PATH"))
+    static Optional<Path> findJava() {
+        Stream<Path> javaHomeCandidates =
+                Stream.ofNullable(System.getenv("JAVA_HOME")).map(dir -> Path.of(dir, "bin", "java"));
+        Stream<Path> pathCandidates = Stream.ofNullable(System.getenv("PATH"))
                 .flatMap(Pattern.compile(File.pathSeparator)::splitAsStream)
                 .map(dir -> Path.of(dir, "java"));
-        return Stream.concat(Stream.of(javaOfDaemon()), Stream.concat(home, path))
+        return Stream.concat(Stream.of(daemonJava()), Stream.concat(javaHomeCandidates, pathCandidates))
                 .filter(java -> java.isAbsolute() && Files.isRegularFile(java) && Files.isExecutable(java))
                 .findFirst();
     }
 
-    static Path javaOfDaemon() {
+    static Path daemonJava() {
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
 
     /** Returns a builder that is ready to start. The output of the process goes to the server's log directory. */
     ProcessBuilder builder(ServerDirectory files, ServerConfiguration target, String uid) {
-        List<String> line = new ArrayList<>();
-        line.add(java().orElseGet(ServerCommand::javaOfDaemon).toString());
-        line.add(marker(uid));
-        line.add(directoryMarker(files.dir()));
-        line.add("-Xmx" + target.heapBytes());
-        line.addAll(fastStartOptions(target.options()));
-        line.addAll(fixedOptions(files));
+        List<String> arguments = new ArrayList<>();
+        arguments.add(findJava().orElseGet(ServerCommand::daemonJava).toString());
+        arguments.add(marker(uid));
+        arguments.add(directoryMarker(files.dir()));
+        arguments.add("-Xmx" + target.heapBytes());
+        arguments.addAll(fastStartOptions(target.options()));
+        arguments.addAll(fixedOptions(files));
         if (!target.security().users().isEmpty()) {
-            line.add("-Djava.security.auth.login.config=" + files.users());
-            line.add(SaslUsers.DOLLAR);
+            arguments.add("-Djava.security.auth.login.config=" + files.users());
+            arguments.add(SaslUsers.DOLLAR);
         }
-        // Last, so that the user's options override the others.
-        target.options().forEach(option -> line.add(localized(option, files.logs())));
-        line.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
-        line.add(files.zooCfg().toString());
-        ProcessBuilder builder = new ProcessBuilder(line)
+        // The user's options come last, so that they override the defaults.
+        target.options().forEach(option -> arguments.add(rewriteLogPath(option, files.logs())));
+        arguments.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
+        arguments.add(files.zooCfg().toString());
+        ProcessBuilder builder = new ProcessBuilder(arguments)
                 .directory(files.dir().toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                 .redirectErrorStream(true)
                 .redirectOutput(files.output().toFile());
         builder.environment().keySet().removeIf(name -> !isInherited(name));
-        builder.environment().put("CLASSPATH", classPath.of(target.version()).joined());
+        builder.environment()
+                .put("CLASSPATH", classPath.forVersion(target.version()).toClassPathString());
         return builder;
     }
 
     /**
-     * Whether the servers inherit a variable. They must not see the daemon's configuration, and variables that affect a JVM
-     * would change the servers without a change of their revision.
+     * Whether the servers inherit a variable. They must not see the daemon's configuration, and variables that affect a
+     * JVM would change the servers without changing their revision.
      */
     private static boolean isInherited(String variable) {
-        return INHERITED.contains(variable) || variable.startsWith("LC_");
+        return INHERITED_VARIABLES.contains(variable) || variable.startsWith("LC_");
     }
 
     /** Rewrites a path below {@code /logs}, the log directory of a pod, to the server's local log directory. */
-    private static String localized(String option, Path logs) {
+    private static String rewriteLogPath(String option, Path logs) {
         return POD_LOGS.matcher(option).replaceFirst(Matcher.quoteReplacement(logs.toString()));
     }
 
     /** Options that speed up the start of a small server: the serial collector, C1 only, and class data sharing. */
     private List<String> fastStartOptions(List<String> userOptions) {
         List<String> options = new ArrayList<>();
-        boolean ownCollector = userOptions.stream().anyMatch(option -> option.matches("-XX:\\+Use\\w+GC"));
-        if (!ownCollector) {
+        boolean hasCustomCollector = userOptions.stream().anyMatch(option -> option.matches("-XX:\\+Use\\w+GC"));
+        if (!hasCustomCollector) {
             options.add("-XX:+UseSerialGC");
         }
         options.add("-XX:TieredStopAtLevel=1");

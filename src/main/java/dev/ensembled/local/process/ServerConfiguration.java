@@ -44,7 +44,7 @@ public record ServerConfiguration(
         security = Objects.requireNonNullElse(security, Security.NONE);
     }
 
-    /** The configuration that the spec asks for. */
+    /** Builds the desired configuration from the spec. */
     public static ServerConfiguration of(Desired desired, String superDigest, Security security) {
         ServerConfig config = ServerConfig.of(
                 desired, new Layout(Map.of(), id -> Ports.from(0).endpoint()));
@@ -62,9 +62,9 @@ public record ServerConfiguration(
 
     /** All settings in zoo.cfg, including those for TLS and users. */
     SortedMap<String, String> allSettings() {
-        SortedMap<String, String> all = new TreeMap<>(settings);
-        ServerConfig.putAll(all, security.settings());
-        return all;
+        SortedMap<String, String> mergedSettings = new TreeMap<>(settings);
+        ServerConfig.putAll(mergedSettings, security.settings());
+        return mergedSettings;
     }
 
     /** A digest of each aspect of the configuration, by name. */
@@ -102,11 +102,11 @@ public record ServerConfiguration(
         if (!superDigest.equals(other.superDigest)) {
             paths.add("credentials");
         }
-        Set<String> additions = new TreeSet<>(security.aspects().keySet());
-        additions.addAll(other.security.aspects().keySet());
-        additions.removeIf(name -> Objects.equals(
+        Set<String> securityAspects = new TreeSet<>(security.aspects().keySet());
+        securityAspects.addAll(other.security.aspects().keySet());
+        securityAspects.removeIf(name -> Objects.equals(
                 security.aspects().get(name), other.security.aspects().get(name)));
-        paths.addAll(additions);
+        paths.addAll(securityAspects);
         return paths;
     }
 }

@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 /** Diagnoses a local server from its logs, and supplies the shell commands for the remedies. */
 record ServerDiagnostics(ServerDirectory files, SlotState state) implements Diagnosis.Commands {
     /** A server that cannot sync keeps retrying, and logs the reason each time. */
-    private static final Duration RECENT = Duration.ofSeconds(25);
+    private static final Duration RECENT_WINDOW = Duration.ofSeconds(25);
 
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
-    private static final Pattern DATED = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2} ");
+    private static final Pattern DATE_PREFIX = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2} ");
 
     /**
      * Once a server responds, it has loaded its data, and the exit message of the previous process no longer applies.
@@ -30,19 +30,20 @@ record ServerDiagnostics(ServerDirectory files, SlotState state) implements Diag
         if (server.isServing()) {
             return Optional.empty();
         }
-        Optional<Diagnosis> ofSync =
-                state.running() ? Diagnosis.ofSync(logSince(now.minus(RECENT)), this) : Optional.empty();
-        return ofSync.or(() -> server.isNotServing() ? Optional.empty() : Diagnosis.ofExit(state.message(), this));
+        Optional<Diagnosis> syncDiagnosis =
+                state.running() ? Diagnosis.ofSync(logSince(now.minus(RECENT_WINDOW)), this) : Optional.empty();
+        return syncDiagnosis.or(
+                () -> server.isNotServing() ? Optional.empty() : Diagnosis.ofExit(state.message(), this));
     }
 
     String logSince(Instant start) {
         if (files.errorLog().toFile().lastModified() < start.toEpochMilli()) {
             return "";
         }
-        String from = TIME.format(start);
+        String startTimestamp = TIME_FORMAT.format(start);
         return (read(files.rotatedErrorLog()) + read(files.errorLog()))
                 .lines()
-                .dropWhile(line -> !DATED.matcher(line).lookingAt() || line.compareTo(from) < 0)
+                .dropWhile(line -> !DATE_PREFIX.matcher(line).lookingAt() || line.compareTo(startTimestamp) < 0)
                 .collect(Collectors.joining("\n"));
     }
 
@@ -57,13 +58,13 @@ record ServerDiagnostics(ServerDirectory files, SlotState state) implements Diag
 
     @Override
     public String moveLogAside(String fileName) {
-        return "mv " + quoted(files.datalog().resolve(ServerDisk.DATABASE).resolve(fileName)) + " "
-                + quoted(files.datalog());
+        return "mv " + shellQuote(files.datalog().resolve(ServerDisk.DATABASE).resolve(fileName)) + " "
+                + shellQuote(files.datalog());
     }
 
     @Override
     public String moveDataAsideAndRestart() {
-        String database = quoted(files.data().resolve(ServerDisk.DATABASE));
+        String database = shellQuote(files.data().resolve(ServerDisk.DATABASE));
         return "mv " + database + " " + database + ".$(date +%s)"
                 + state.record()
                         .filter(process -> state.running())
@@ -74,10 +75,10 @@ record ServerDiagnostics(ServerDirectory files, SlotState state) implements Diag
 
     @Override
     public String changeOwner(String owner) {
-        return "chown -R " + owner + " " + quoted(files.dir());
+        return "chown -R " + owner + " " + shellQuote(files.dir());
     }
 
-    private static String quoted(Path path) {
+    private static String shellQuote(Path path) {
         return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
     }
 }

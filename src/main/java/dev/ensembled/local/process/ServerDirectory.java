@@ -83,7 +83,7 @@ public record ServerDirectory(Path dir) {
         return logs().resolve("output.log");
     }
 
-    /** The record of the process that runs here. */
+    /** The record of the server's process. */
     JsonFile process() {
         return new JsonFile(dir.resolve("process.json"), "It is recreated when the server is started again");
     }
@@ -107,7 +107,7 @@ public record ServerDirectory(Path dir) {
     void configure(ServerConfiguration target, Path membership, Ports ports) throws IOException {
         makeDirectories();
         SortedMap<String, String> settings = target.allSettings();
-        settings.putAll(target.security().storesIn(stateDirectory()));
+        settings.putAll(target.security().storeSettings(stateDirectory()));
         settings.put("dataDir", data().toString());
         settings.put("dataLogDir", datalog().toString());
         settings.put("dynamicConfigFile", membership.toString());
@@ -132,8 +132,8 @@ public record ServerDirectory(Path dir) {
             return;
         }
         List<Path> paths;
-        try (Stream<Path> all = Files.walk(directory)) {
-            paths = all.sorted(Comparator.reverseOrder()).toList();
+        try (Stream<Path> tree = Files.walk(directory)) {
+            paths = tree.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : paths) {
             Files.deleteIfExists(path);

@@ -29,7 +29,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     /** The marker file of a restored database. It contains the epoch that the restore assigned. */
     private static final String RESTORE_MARKER = "filled";
 
-    private static final String DYNAMIC = "zoo.cfg.dynamic";
+    private static final String DYNAMIC_CONFIG = "zoo.cfg.dynamic";
 
     /**
      * The result of inspecting the disk.
@@ -41,13 +41,13 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     DiskState state() throws IOException {
-        Optional<String> foreign = belongsToAnother();
-        if (foreign.isPresent()) {
-            return new DiskState(Disk.FOREIGN, foreign.get());
+        Optional<String> otherOwner = belongsToAnother();
+        if (otherOwner.isPresent()) {
+            return new DiskState(Disk.FOREIGN, otherOwner.get());
         }
         if (hasData()) {
             return isListed()
-                    ? zeroFilledLog()
+                    ? findZeroFilledLog()
                             .map(log -> new DiskState(
                                     Disk.CORRUPT,
                                     "the newest transaction log, " + log.getFileName() + ", contains only zeros"))
@@ -69,7 +69,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
      */
     void moveZeroFilledLogAsideIfAlone() throws IOException {
         Optional<Path> log =
-                belongsToAnother().isEmpty() && hasData() && isAlone() ? zeroFilledLog() : Optional.empty();
+                belongsToAnother().isEmpty() && hasData() && isAlone() ? findZeroFilledLog() : Optional.empty();
         if (log.isPresent()) {
             Files.move(log.get(), files.datalog().resolve(log.get().getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
@@ -87,26 +87,26 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
      * Returns the newest transaction log if it contains only zeros. An empty file is ignored, since ZooKeeper deletes
      * it itself.
      */
-    private Optional<Path> zeroFilledLog() throws IOException {
-        Optional<Path> newest;
+    private Optional<Path> findZeroFilledLog() throws IOException {
+        Optional<Path> newestFile;
         try (Stream<Path> entries = Files.list(files.datalog().resolve(DATABASE))) {
-            newest = entries.filter(file -> file.getFileName().toString().matches("log\\.[0-9a-f]{1,16}"))
+            newestFile = entries.filter(file -> file.getFileName().toString().matches("log\\.[0-9a-f]{1,16}"))
                     .max(Comparator.comparing(
                             file -> new BigInteger(file.getFileName().toString().substring("log.".length()), 16)));
         }
-        if (newest.isEmpty() || !Files.isReadable(newest.get()) || Files.size(newest.get()) == 0) {
+        if (newestFile.isEmpty() || !Files.isReadable(newestFile.get()) || Files.size(newestFile.get()) == 0) {
             return Optional.empty();
         }
-        try (InputStream content = Files.newInputStream(newest.get())) {
+        try (InputStream content = Files.newInputStream(newestFile.get())) {
             byte[] block = new byte[1 << 16];
             byte[] zeros = new byte[block.length];
-            for (int read = content.read(block); read >= 0; read = content.read(block)) {
-                if (!Arrays.equals(block, 0, read, zeros, 0, read)) {
+            for (int bytesRead = content.read(block); bytesRead >= 0; bytesRead = content.read(block)) {
+                if (!Arrays.equals(block, 0, bytesRead, zeros, 0, bytesRead)) {
                     return Optional.empty();
                 }
             }
         }
-        return newest;
+        return newestFile;
     }
 
     /** Whether the directories contain anything that may be data. */
@@ -116,20 +116,22 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
 
     /** Whether this server is still a learner, which no committed membership has listed yet. */
     boolean isLearner() throws IOException {
-        Optional<Path> newest = newestMembership();
-        return newest.isEmpty() || newest.get().getFileName().toString().equals(DYNAMIC) || !lists(newest.get());
+        Optional<Path> newestFile = newestMembership();
+        return newestFile.isEmpty()
+                || newestFile.get().getFileName().toString().equals(DYNAMIC_CONFIG)
+                || !isListedIn(newestFile.get());
     }
 
     /** The file from which ZooKeeper reads the membership. */
     public Path membership() throws IOException {
-        return newestMembership().orElse(seed());
+        return newestMembership().orElse(initialMembershipFile());
     }
 
     /** Prepares the disk for a start with an empty database and this membership. */
     void prepareBootstrap(List<String> lines) throws IOException {
         moveAside();
         writeIdentity();
-        seed(lines);
+        writeMembership(lines);
         // With separate log and snapshot directories, ZooKeeper looks for this file in the log directory.
         Files.writeString(files.datalog().resolve("initialize"), "");
     }
@@ -138,22 +140,22 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     void prepareJoin(List<String> lines) throws IOException {
         moveAside();
         writeIdentity();
-        seed(lines);
+        writeMembership(lines);
     }
 
     /**
      * Whether the database belongs to the server with the same id in another ensemble, given as {@code NAMESPACE/NAME}.
      */
-    public boolean hasDataOf(String other) throws IOException {
+    public boolean hasDataOf(String otherEnsemble) throws IOException {
         return hasData()
-                && read(files.identity()).equals(Optional.of(other))
+                && read(files.identity()).equals(Optional.of(otherEnsemble))
                 && read(files.myid()).equals(Optional.of(Integer.toString(id)));
     }
 
     /** Prepares the disk for a start with the database of another ensemble, and this membership. */
     void prepareRestored(List<String> lines) throws IOException {
         files.makeDirectories();
-        seed(lines);
+        writeMembership(lines);
         // Written last: once the data belongs to this ensemble, the server starts with whatever membership it finds.
         writeIdentity();
     }
@@ -167,33 +169,33 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     public void fill(List<String> lines, long epoch, Snapshot snapshot) throws IOException {
         files.makeDirectories();
         Path database = files.data().resolve(DATABASE);
-        Path next = files.data().resolve(DATABASE + ".new");
-        ServerDirectory.delete(next);
+        Path stagingDir = files.data().resolve(DATABASE + ".new");
+        ServerDirectory.delete(stagingDir);
         Optional<String> restoredEpoch = read(database.resolve(RESTORE_MARKER));
         if (restoredEpoch.isPresent() && restoredEpoch.equals(read(database.resolve(ACCEPTED_EPOCH)))) {
             // An earlier attempt installed this database, and no election has used it. It must not overwrite the
             // original in aside.
-            Files.move(database, next, StandardCopyOption.ATOMIC_MOVE);
-            ServerDirectory.delete(next);
+            Files.move(database, stagingDir, StandardCopyOption.ATOMIC_MOVE);
+            ServerDirectory.delete(stagingDir);
         }
-        Files.createDirectories(next);
-        receive(snapshot, next.resolve("snapshot." + snapshot.zxid() + ".gz"));
+        Files.createDirectories(stagingDir);
+        copySnapshot(snapshot, stagingDir.resolve("snapshot." + snapshot.zxid() + ".gz"));
         for (String file : List.of("currentEpoch", ACCEPTED_EPOCH, RESTORE_MARKER)) {
-            write(next.resolve(file), Long.toString(epoch));
+            write(stagingDir.resolve(file), Long.toString(epoch));
         }
         moveAside();
         writeIdentity();
-        seed(lines);
+        writeMembership(lines);
         Files.createDirectories(files.datalog().resolve(DATABASE));
-        Files.move(next, database, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(stagingDir, database, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static void receive(Snapshot snapshot, Path file) throws IOException {
+    private static void copySnapshot(Snapshot snapshot, Path file) throws IOException {
         try (InputStream content = snapshot.open()) {
-            long received = Files.copy(content, file);
-            if (received != snapshot.bytes()) {
-                throw new IOException(
-                        "only " + received + " of " + snapshot.bytes() + " bytes of the backup have been received");
+            long receivedBytes = Files.copy(content, file);
+            if (receivedBytes != snapshot.bytes()) {
+                throw new IOException("only " + receivedBytes + " of " + snapshot.bytes()
+                        + " bytes of the backup have been received");
             }
         }
         DurableFile.sync(file);
@@ -207,11 +209,11 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     /** Replaces all memberships with this one. */
-    void seed(List<String> lines) throws IOException {
-        for (Path old : memberships()) {
-            Files.delete(old);
+    void writeMembership(List<String> lines) throws IOException {
+        for (Path oldFile : membershipFiles()) {
+            Files.delete(oldFile);
         }
-        write(seed(), String.join("\n", lines));
+        write(initialMembershipFile(), String.join("\n", lines));
     }
 
     /** Describes the other owner of the data; empty if the data belongs to this server or has no owner. */
@@ -221,8 +223,8 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
             return Optional.of("the data in " + files.data() + " belongs to server '" + owner.get() + "' (its myid)");
         }
         return read(files.identity())
-                .filter(other -> !other.equals(ensemble.toString()))
-                .map(other -> "the data in " + files.data() + " belongs to the ensemble " + other);
+                .filter(otherEnsemble -> !otherEnsemble.equals(ensemble.toString()))
+                .map(otherEnsemble -> "the data in " + files.data() + " belongs to the ensemble " + otherEnsemble);
     }
 
     /**
@@ -245,26 +247,26 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     private boolean isListed() throws IOException {
-        Optional<Path> newest = newestMembership();
-        return newest.isPresent() && lists(newest.get());
+        Optional<Path> newestFile = newestMembership();
+        return newestFile.isPresent() && isListedIn(newestFile.get());
     }
 
-    private boolean lists(Path membership) throws IOException {
+    private boolean isListedIn(Path membership) throws IOException {
         try (Stream<String> lines = Files.lines(membership, StandardCharsets.ISO_8859_1)) {
             return lines.anyMatch(line -> line.startsWith("server." + id + "="));
         }
     }
 
-    private Path seed() {
-        return files.zooCfg().resolveSibling(DYNAMIC);
+    private Path initialMembershipFile() {
+        return files.zooCfg().resolveSibling(DYNAMIC_CONFIG);
     }
 
     /** ZooKeeper keeps each committed membership in a file whose suffix is the config version in hexadecimal. */
     private Optional<Path> newestMembership() throws IOException {
-        return memberships().stream().max(Comparator.comparing(ServerDisk::version));
+        return membershipFiles().stream().max(Comparator.comparing(ServerDisk::version));
     }
 
-    private List<Path> memberships() throws IOException {
+    private List<Path> membershipFiles() throws IOException {
         Path conf = files.zooCfg().getParent();
         if (!Files.isDirectory(conf)) {
             return List.of();
@@ -277,7 +279,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     private static BigInteger version(Path file) {
-        String suffix = file.getFileName().toString().substring(DYNAMIC.length());
+        String suffix = file.getFileName().toString().substring(DYNAMIC_CONFIG.length());
         return suffix.isEmpty() ? BigInteger.valueOf(-1) : new BigInteger(suffix.substring(1), 16);
     }
 
@@ -287,10 +289,10 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
             Files.deleteIfExists(directory.resolve("initialize"));
             Path database = directory.resolve(DATABASE);
             if (hasEntries(database)) {
-                Path aside = directory.resolve("aside").resolve(DATABASE);
-                ServerDirectory.delete(aside);
-                Files.createDirectories(aside.getParent());
-                Files.move(database, aside, StandardCopyOption.ATOMIC_MOVE);
+                Path asideDir = directory.resolve("aside").resolve(DATABASE);
+                ServerDirectory.delete(asideDir);
+                Files.createDirectories(asideDir.getParent());
+                Files.move(database, asideDir, StandardCopyOption.ATOMIC_MOVE);
             } else {
                 ServerDirectory.delete(database);
             }

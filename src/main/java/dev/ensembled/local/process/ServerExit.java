@@ -22,30 +22,31 @@ record ServerExit(String reason, String message, Disk disk) {
     /** The reason for a process that could not load its data. */
     static final String DISK_CORRUPT = "DiskCorrupt";
 
-    private static final String CANNOT_LOAD = "Unable to load database on disk";
+    private static final String LOAD_FAILURE_MESSAGE = "Unable to load database on disk";
 
     /**
      * Reads the logs of the last server that ran in a directory.
      *
-     * @param crashLoop whether the server has repeatedly exited soon after starting
+     * @param isCrashLoop whether the server has repeatedly exited soon after starting
      */
-    static ServerExit of(ServerDirectory files, boolean crashLoop) throws IOException {
-        List<String> printed = lines(files.output());
-        List<String> errors = lines(files.errorLog());
-        String reason = crashLoop ? "CrashLoop" : "Exited";
-        List<String> all = Stream.concat(printed.stream(), errors.stream()).toList();
-        Optional<Cause> cause = Cause.in(String.join("\n", all));
+    static ServerExit of(ServerDirectory files, boolean isCrashLoop) throws IOException {
+        List<String> outputLines = readLines(files.output());
+        List<String> errors = readLines(files.errorLog());
+        String reason = isCrashLoop ? "CrashLoop" : "Exited";
+        List<String> allLines =
+                Stream.concat(outputLines.stream(), errors.stream()).toList();
+        Optional<Cause> cause = Cause.in(String.join("\n", allLines));
         if (cause.isPresent()) {
-            String line = all.stream()
+            String line = allLines.stream()
                     .filter(candidate -> cause.get().find(candidate).isPresent())
                     .findFirst()
                     .orElseThrow();
             return new ServerExit(cause.get() == Cause.HEAP_FULL ? SlotState.OUT_OF_MEMORY : reason, line, Disk.FINE);
         }
-        if (errors.stream().anyMatch(line -> line.contains(CANNOT_LOAD))) {
+        if (errors.stream().anyMatch(line -> line.contains(LOAD_FAILURE_MESSAGE))) {
             return new ServerExit(DISK_CORRUPT, "ZooKeeper cannot load its data: " + rootCause(errors), Disk.CORRUPT);
         }
-        return new ServerExit(reason, finalMessage(printed, files), Disk.FINE);
+        return new ServerExit(reason, finalMessage(outputLines, files), Disk.FINE);
     }
 
     /** The deepest cause, because the other exceptions only wrap it. */
@@ -54,21 +55,21 @@ record ServerExit(String reason, String message, Disk disk) {
                 .filter(line -> line.startsWith("Caused by: ") || line.matches("[\\w.]+(Exception|Error): .*"))
                 .reduce((first, second) -> second)
                 .map(line -> line.replaceFirst("^Caused by: ", ""))
-                .orElse(CANNOT_LOAD);
+                .orElse(LOAD_FAILURE_MESSAGE);
     }
 
     /** A JVM that cannot start prints the reason in its first line; a server logs it in its last line. */
-    private static String finalMessage(List<String> printed, ServerDirectory files) throws IOException {
-        if (!printed.isEmpty()) {
-            return printed.get(0);
+    private static String finalMessage(List<String> outputLines, ServerDirectory files) throws IOException {
+        if (!outputLines.isEmpty()) {
+            return outputLines.get(0);
         }
-        List<String> logged = lines(files.serverLog());
-        String last = logged.isEmpty() ? "" : logged.get(logged.size() - 1);
-        return ErrorLines.areMixedWithRoutine(last) ? ErrorLines.of(last) : last;
+        List<String> logLines = readLines(files.serverLog());
+        String lastLine = logLines.isEmpty() ? "" : logLines.get(logLines.size() - 1);
+        return ErrorLines.areMixedWithRoutine(lastLine) ? ErrorLines.of(lastLine) : lastLine;
     }
 
     /** Reads a whole file. All three files are bounded: the output covers only one start, and the logs rotate. */
-    private static List<String> lines(Path log) throws IOException {
+    private static List<String> readLines(Path log) throws IOException {
         if (!Files.exists(log)) {
             return List.of();
         }

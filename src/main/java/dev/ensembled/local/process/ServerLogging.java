@@ -40,10 +40,10 @@ final class ServerLogging {
                 formatter.PATTERN.properties=pattern
                 formatter.PATTERN.pattern=%%d{yyyy-MM-dd HH:mm:ss,SSS} %%-5p [%%t] %%c{1} - %%m%%e%%n
                 """
-                .formatted(escaped(log), escaped(errorLog));
+                .formatted(escape(log), escape(errorLog));
     }
 
-    private static String escaped(Path path) {
+    private static String escape(Path path) {
         return path.toString().replace("\\", "\\\\");
     }
 }

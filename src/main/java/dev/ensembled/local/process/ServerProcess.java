@@ -21,16 +21,16 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
 
     /** Starts a process. Its command line must contain the UID of the record. */
     static ServerProcess start(ProcessBuilder builder, ProcessRecord record, ServerDirectory files) throws IOException {
-        // Written first, so that the next daemon can find the process by its UID if this daemon is killed during the
-        // start.
+        // Write the record first, so that the next daemon can find the process by its UID if this daemon is killed
+        // during the start.
         files.process().write(record);
-        ProcessHandle started = builder.start().toHandle();
+        ProcessHandle newProcess = builder.start().toHandle();
         try {
-            ProcessRecord known = record.startedAs(started);
-            files.process().write(known);
-            return new ServerProcess(known, started);
+            ProcessRecord startedRecord = record.withProcess(newProcess);
+            files.process().write(startedRecord);
+            return new ServerProcess(startedRecord, newProcess);
         } catch (IOException e) {
-            started.destroyForcibly();
+            newProcess.destroyForcibly();
             throw e;
         }
     }
@@ -39,23 +39,25 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
      * Finds a running process that an earlier daemon started in a directory, even if its record is missing or
      * unreadable. Two processes must never run on the same data.
      */
-    static Optional<ServerProcess> runningIn(ServerDirectory files, Instant now) throws IOException {
-        Optional<ProcessRecord> recorded = recorded(files);
-        Optional<ProcessHandle> known = recorded.flatMap(ProcessRecord::running);
-        if (known.isPresent()) {
-            return known.map(process -> new ServerProcess(recorded.get().startedAs(process), process));
+    static Optional<ServerProcess> findRunning(ServerDirectory files, Instant now) throws IOException {
+        Optional<ProcessRecord> storedRecord = readRecord(files);
+        Optional<ProcessHandle> recordedProcess = storedRecord.flatMap(ProcessRecord::findProcess);
+        if (recordedProcess.isPresent()) {
+            return recordedProcess.map(
+                    process -> new ServerProcess(storedRecord.get().withProcess(process), process));
         }
-        Optional<ProcessRecord> unrecorded = ProcessRecord.foundIn(files.dir(), now);
-        if (unrecorded.isPresent()) {
+        Optional<ProcessRecord> discoveredRecord = ProcessRecord.findIn(files.dir(), now);
+        if (discoveredRecord.isPresent()) {
             LogEntry.of("running server without a process record adopted")
-                    .with(LogKey.WHAT, unrecorded.get())
+                    .with(LogKey.WHAT, discoveredRecord.get())
                     .warn(LOG);
-            files.process().write(unrecorded.get());
+            files.process().write(discoveredRecord.get());
         }
-        return unrecorded.flatMap(record -> record.running().map(process -> new ServerProcess(record, process)));
+        return discoveredRecord.flatMap(
+                record -> record.findProcess().map(process -> new ServerProcess(record, process)));
     }
 
-    private static Optional<ProcessRecord> recorded(ServerDirectory files) throws IOException {
+    private static Optional<ProcessRecord> readRecord(ServerDirectory files) throws IOException {
         try {
             return files.process().read(ProcessRecord.class);
         } catch (UnreadableFileException e) {
@@ -79,7 +81,7 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
         handle.destroyForcibly();
         long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
         try {
-            // Polled, because the JDK reports the exit of an adopted process up to a second late.
+            // Poll, because the JDK reports the exit of an adopted process up to a second late.
             while (!hasEnded(handle)) {
                 if (System.nanoTime() > deadline) {
                     throw new IOException("process " + handle.pid() + " did not exit after SIGKILL");

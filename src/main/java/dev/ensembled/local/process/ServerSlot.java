@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
  * blocks.
  */
 public final class ServerSlot {
-    private static final Duration HEALTHY_RUN = Duration.ofSeconds(30);
+    private static final Duration HEALTHY_RUN_TIME = Duration.ofSeconds(30);
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_DOUBLINGS = 6;
@@ -43,7 +43,7 @@ public final class ServerSlot {
     private volatile SlotState state = SlotState.EMPTY;
     private ServerConfiguration target;
     private ServerProcess process;
-    private int crashes;
+    private int crashCount;
 
     /**
      * Creates an empty slot.
@@ -65,7 +65,7 @@ public final class ServerSlot {
         return state;
     }
 
-    /** The zoo.cfg settings for the next start; empty if no server should run. */
+    /** The zoo.cfg settings for the next start; empty if no server should be running. */
     public synchronized Optional<SortedMap<String, String>> settings() {
         return Optional.ofNullable(target).map(ServerConfiguration::allSettings);
     }
@@ -75,16 +75,17 @@ public final class ServerSlot {
     }
 
     /** Returns why the server is not serving, if its log shows a known cause. */
-    public Optional<Diagnosis> diagnosis(SlotState observed, Server server) {
-        return new ServerDiagnostics(files, observed).diagnosis(server, clock.instant());
+    public Optional<Diagnosis> diagnosis(SlotState observedState, Server server) {
+        return new ServerDiagnostics(files, observedState).diagnosis(server, clock.instant());
     }
 
     /**
      * Returns JVM options that include the server's heap size. Reading a command line is slow, so this is done only for
      * outdated processes.
      */
-    public synchronized String jvmOptions(SlotState observed) {
-        return observed.record()
+    public synchronized String jvmOptions(SlotState observedState) {
+        return observedState
+                .record()
                 .map(process -> target != null && target.revision().equals(process.revision())
                         ? "-Xmx" + target.heapBytes()
                         : process.commandLine())
@@ -92,34 +93,34 @@ public final class ServerSlot {
     }
 
     /**
-     * Returns how full and how slow the disk is. The disk is shared with much else, so its usage is reported only when
-     * little free space is left.
+     * Returns how full and how slow the disk is. The disk is shared with the rest of the machine, so its usage is
+     * reported only when little free space is left.
      */
-    public DiskReport diskReport(SlotState observed) {
+    public DiskReport diskReport(SlotState observedState) {
         File disk = files.dir().toFile();
-        long free = disk.getUsableSpace();
-        long total = disk.getTotalSpace();
-        int percent = total > 0 && free < LOW_SPACE_BYTES ? (int) (100 - 100 * free / total) : 0;
-        String log =
-                new ServerDiagnostics(files, observed).logSince(clock.instant().minus(DiskReport.WINDOW));
+        long freeBytes = disk.getUsableSpace();
+        long totalBytes = disk.getTotalSpace();
+        int percent = totalBytes > 0 && freeBytes < LOW_SPACE_BYTES ? (int) (100 - 100 * freeBytes / totalBytes) : 0;
+        String log = new ServerDiagnostics(files, observedState)
+                .logSince(clock.instant().minus(DiskReport.WINDOW));
         return new DiskReport(percent, 0, DiskReport.parse(log).slowFsyncMillis());
     }
 
     /**
      * Adopts the process that an earlier daemon started here, if it is still running.
      *
-     * @param applied empty if the configuration is unknown, in which case the process keeps running but is not
+     * @param configuration empty if the configuration is unknown, in which case the process keeps running but is not
      *     restarted when it exits
      */
-    synchronized void adopt(Optional<ServerConfiguration> applied) throws IOException {
-        target = applied.orElse(null);
+    synchronized void adopt(Optional<ServerConfiguration> configuration) throws IOException {
+        target = configuration.orElse(null);
         adopt();
     }
 
     private void adopt() throws IOException {
-        Optional<ServerProcess> found = ServerProcess.runningIn(files, clock.instant());
-        if (found.isPresent()) {
-            markRunning(found.get(), startCheck.permit());
+        Optional<ServerProcess> runningProcess = ServerProcess.findRunning(files, clock.instant());
+        if (runningProcess.isPresent()) {
+            markRunning(runningProcess.get(), startCheck.permit());
         }
     }
 
@@ -127,8 +128,8 @@ public final class ServerSlot {
      * Keeps a process running in this slot from now on, using this configuration. Returns whether a start was
      * attempted, which happens only in a new or stopped slot.
      */
-    synchronized boolean keep(ServerConfiguration applied) throws IOException {
-        target = applied;
+    synchronized boolean keepRunning(ServerConfiguration configuration) throws IOException {
+        target = configuration;
         if (process != null || state.phase() != Phase.PENDING) {
             return false;
         }
@@ -144,18 +145,18 @@ public final class ServerSlot {
      * UID is not the current one. A server that exited for a reason other than its disk keeps its back-off, since a
      * permit does not fix that reason.
      */
-    synchronized boolean permit(String uid, StartPermit how, List<String> membership) throws IOException {
+    synchronized boolean permit(String uid, StartPermit permitType, List<String> membership) throws IOException {
         if (target == null || !state.hasUid(uid)) {
             return false;
         }
         if (state.disk() == Disk.FINE) {
-            startCheck.markPermitted(how, membership);
-            state = state.withPermit(how);
+            startCheck.markPermitted(permitType, membership);
+            state = state.withPermit(permitType);
             return true;
         }
         kill();
-        startCheck.permit(how, membership);
-        crashes = 0;
+        startCheck.permit(permitType, membership);
+        crashCount = 0;
         start();
         return true;
     }
@@ -168,12 +169,12 @@ public final class ServerSlot {
         kill();
         startCheck.revokePermit();
         state = SlotState.EMPTY;
-        crashes = 0;
+        crashCount = 0;
         start();
         return true;
     }
 
-    /** Kills the process without waiting for it, and disables restarts. {@link #end} waits for the exit. */
+    /** Kills the process without waiting for it, and disables restarts. {@link #stop} waits for the exit. */
     synchronized void signalKill() {
         target = null;
         if (process != null) {
@@ -181,80 +182,84 @@ public final class ServerSlot {
         }
     }
 
-    /** Kills the process, and disables restarts until {@link #keep} is called. */
-    synchronized void end() throws IOException {
+    /** Kills the process, and disables restarts until {@link #keepRunning} is called. */
+    synchronized void stop() throws IOException {
         target = null;
         kill();
         state = SlotState.EMPTY;
     }
 
-    /** Like {@code end}, but also revokes the start permit, because the slot is being removed. */
+    /** Like {@link #stop}, but also revokes the start permit, because the slot is being removed. */
     synchronized void scaleDown() throws IOException {
-        end();
+        stop();
         startCheck.revokePermit();
     }
 
     /** Records that the process with this UID has exited. Returns false if that was already known. */
-    synchronized boolean exited(String uid) throws IOException {
+    synchronized boolean recordExit(String uid) throws IOException {
         if (process == null || !state.hasUid(uid)) {
             return false;
         }
         ProcessRecord record = state.record().orElseThrow();
         process = null;
-        crashes = record.created().plus(HEALTHY_RUN).isBefore(clock.instant()) ? 1 : crashes + 1;
-        ServerExit exit = ServerExit.of(files, crashes > 2);
+        crashCount = record.created().plus(HEALTHY_RUN_TIME).isBefore(clock.instant()) ? 1 : crashCount + 1;
+        ServerExit exit = ServerExit.of(files, crashCount > 2);
         markStopped(record, exit.reason(), exit.message(), exit.disk());
         return true;
     }
 
-    /** The time to wait before {@link #startIfDown}; empty if a process is running, or none should run. */
+    /** The time to wait before {@link #startIfDown}; empty if a process is running, or none should be. */
     synchronized Optional<Duration> nextStartDelay() {
-        boolean none = target == null || process != null;
-        return none ? Optional.empty() : Optional.of(state.isWaitingForDisk() ? DISK_CHECK_INTERVAL : delay());
+        boolean isStartUnnecessary = target == null || process != null;
+        return isStartUnnecessary
+                ? Optional.empty()
+                : Optional.of(state.isWaitingForDisk() ? DISK_CHECK_INTERVAL : backoffDelay());
     }
 
     /** Starts a process if one should be running but is not. Returns whether the state of the slot changed. */
     synchronized boolean startIfDown() throws IOException {
-        SlotState before = state;
+        SlotState previousState = state;
         if (target != null && process == null) {
             start();
         }
-        return !state.equals(before);
+        return !state.equals(previousState);
     }
 
-    private Duration delay() {
-        return crashes <= 1 ? Duration.ZERO : FIRST_DELAY.multipliedBy(1L << Math.min(crashes - 2, MAX_DOUBLINGS));
+    private Duration backoffDelay() {
+        return crashCount <= 1
+                ? Duration.ZERO
+                : FIRST_DELAY.multipliedBy(1L << Math.min(crashCount - 2, MAX_DOUBLINGS));
     }
 
     private void start() throws IOException {
-        ProcessRecord next = nextRecord();
+        ProcessRecord newRecord = nextRecord();
         Optional<Integer> portInUse = ports.portInUse();
         if (portInUse.isPresent()) {
-            crashes++;
+            crashCount++;
             String message =
                     "port " + portInUse.get() + " of server " + id + " is in use by another process: stop that process";
-            markStopped(next, "PortTaken", message, Disk.FINE);
+            markStopped(newRecord, "PortTaken", message, Disk.FINE);
             return;
         }
-        if (ServerCommand.java().isEmpty()) {
-            crashes++;
-            String message = ServerCommand.javaOfDaemon() + " no longer exists, and there is no other Java in JAVA_HOME"
+        if (ServerCommand.findJava().isEmpty()) {
+            crashCount++;
+            String message = ServerCommand.daemonJava() + " no longer exists, and there is no other Java in JAVA_HOME"
                     + " or on the PATH: install Java 17 or later there, or restart the daemon";
-            markStopped(next, "JavaNotFound", message, Disk.FINE);
+            markStopped(newRecord, "JavaNotFound", message, Disk.FINE);
             return;
         }
         StartCheck.Result check = startCheck.prepareStart(state.disk() == Disk.CORRUPT);
         if (!check.mayStart()) {
             String message = check.reason() + "; waiting for its data or a start permit";
-            markStopped(next, reason(check.disk()), message, check.disk());
+            markStopped(newRecord, reasonFor(check.disk()), message, check.disk());
             return;
         }
         files.configure(target, startCheck.disk().membership(), ports);
         Optional<StartPermit> permit = startCheck.permit();
-        markRunning(ServerProcess.start(command.builder(files, target, next.uid()), next, files), permit);
+        markRunning(ServerProcess.start(command.builder(files, target, newRecord.uid()), newRecord, files), permit);
     }
 
-    private static String reason(Disk disk) {
+    private static String reasonFor(Disk disk) {
         return disk == Disk.BLANK ? "DiskBlank" : disk == Disk.FOREIGN ? "DiskForeign" : "DiskUnreadable";
     }
 
@@ -263,29 +268,31 @@ public final class ServerSlot {
      * same instance.
      */
     private ProcessRecord nextRecord() {
-        ProcessRecord fresh = ProcessRecord.fresh(target, clock.instant());
-        return state.record().filter(last -> last.isReusableFor(fresh)).orElse(fresh);
+        ProcessRecord freshRecord = ProcessRecord.create(target, clock.instant());
+        return state.record()
+                .filter(lastRecord -> lastRecord.isReusableFor(freshRecord))
+                .orElse(freshRecord);
     }
 
     /**
      * Records a running process. If the previous process could not read its data or ran out of memory, the problem is
      * assumed to persist until the server responds. The exit message is kept if it shows a known cause.
      */
-    private void markRunning(ServerProcess started, Optional<StartPermit> permit) {
-        process = started;
+    private void markRunning(ServerProcess newProcess, Optional<StartPermit> permit) {
+        process = newProcess;
         boolean mayBeCorrupt = state.disk() == Disk.CORRUPT && !state.isWaitingForDisk() && permit.isEmpty();
-        boolean explained =
+        boolean hasKnownCause =
                 state.disk() == Disk.FINE && Cause.in(state.message()).isPresent();
-        boolean shortOfMemory = state.problem() == Problem.HEAP_FULL;
+        boolean isOutOfMemory = state.problem() == Problem.HEAP_FULL;
         state = new SlotState(
-                Optional.of(started.record()),
+                Optional.of(newProcess.record()),
                 Phase.RUNNING,
-                shortOfMemory ? state.reason() : "",
-                mayBeCorrupt || explained ? state.message() : "",
+                isOutOfMemory ? state.reason() : "",
+                mayBeCorrupt || hasKnownCause ? state.message() : "",
                 mayBeCorrupt ? Disk.CORRUPT : Disk.FINE,
                 permit);
-        String uid = started.record().uid();
-        CompletableFuture<Void> unused = started.handle().onExit().thenRun(() -> onExit.accept(this, uid));
+        String uid = newProcess.record().uid();
+        CompletableFuture<Void> unused = newProcess.handle().onExit().thenRun(() -> onExit.accept(this, uid));
     }
 
     private void markStopped(ProcessRecord record, String reason, String message, Disk disk) throws IOException {

@@ -27,7 +27,7 @@ public record SlotState(
     /** The reason for a process that exited because its heap was full. */
     static final String OUT_OF_MEMORY = "OutOfMemory";
 
-    /** The problem that decisions take into account. Local mode recognizes only a full heap. */
+    /** The problem to report to the reconciler. Local mode recognizes only a full heap. */
     public Problem problem() {
         return reason.equals(OUT_OF_MEMORY) ? Problem.HEAP_FULL : Problem.NONE;
     }
@@ -36,8 +36,8 @@ public record SlotState(
         return phase == Phase.RUNNING;
     }
 
-    SlotState withPermit(StartPermit how) {
-        return new SlotState(record, phase, reason, message, disk, Optional.of(how));
+    SlotState withPermit(StartPermit permitType) {
+        return new SlotState(record, phase, reason, message, disk, Optional.of(permitType));
     }
 
     boolean hasUid(String uid) {

@@ -36,16 +36,16 @@ record StartCheck(ServerDisk disk, JsonFile file) {
     }
 
     /** Permits the next start of the server. */
-    void permit(StartPermit how, List<String> membership) throws IOException {
-        file.write(new IssuedPermit(how, membership, false));
+    void permit(StartPermit permitType, List<String> membership) throws IOException {
+        file.write(new IssuedPermit(permitType, membership, false));
     }
 
     /**
      * Records a permit for a server that is already running and did not need it. The disk is never touched for this
      * permit, because the server may have become a member whose data the ensemble depends on.
      */
-    void markPermitted(StartPermit how, List<String> membership) throws IOException {
-        file.write(new IssuedPermit(how, membership, true));
+    void markPermitted(StartPermit permitType, List<String> membership) throws IOException {
+        file.write(new IssuedPermit(permitType, membership, true));
     }
 
     void revokePermit() throws IOException {
@@ -55,26 +55,26 @@ record StartCheck(ServerDisk disk, JsonFile file) {
     /**
      * Prepares the disk if a start permit requires it, and decides whether the server may start.
      *
-     * @param unreadable whether the server's last process could not read its data
+     * @param isUnreadable whether the server's last process could not read its data
      */
-    Result prepareStart(boolean unreadable) throws IOException {
-        Optional<IssuedPermit> permitted = file.read(IssuedPermit.class);
+    Result prepareStart(boolean isUnreadable) throws IOException {
+        Optional<IssuedPermit> storedPermit = file.read(IssuedPermit.class);
         disk.moveZeroFilledLogAsideIfAlone();
-        ServerDisk.DiskState found = disk.state();
+        ServerDisk.DiskState diskState = disk.state();
         // A removed server still has data. Only a permit to join may move that data aside.
-        boolean mayBootstrap = found.disk() == Disk.BLANK && !disk.hasData();
-        Optional<IssuedPermit> fresh = permitted
-                .filter(issued -> !issued.used())
-                .filter(issued -> unreadable || found.disk() != Disk.FINE)
-                .filter(issued -> switch (issued.how()) {
+        boolean mayBootstrap = diskState.disk() == Disk.BLANK && !disk.hasData();
+        Optional<IssuedPermit> unusedPermit = storedPermit
+                .filter(issuedPermit -> !issuedPermit.used())
+                .filter(issuedPermit -> isUnreadable || diskState.disk() != Disk.FINE)
+                .filter(issuedPermit -> switch (issuedPermit.how()) {
                     case BOOTSTRAP -> mayBootstrap;
                     case JOIN -> true;
-                    case RESTORE -> found.disk() == Disk.FOREIGN;
+                    case RESTORE -> diskState.disk() == Disk.FOREIGN;
                 });
-        if (fresh.isPresent()) {
-            return use(fresh.get());
+        if (unusedPermit.isPresent()) {
+            return applyPermit(unusedPermit.get());
         }
-        if (found.disk() == Disk.FINE) {
+        if (diskState.disk() == Disk.FINE) {
             // A server that exits before its first write starts again with the disk that was prepared for its permit.
             if (disk.hasData()) {
                 revokePermit();
@@ -82,36 +82,36 @@ record StartCheck(ServerDisk disk, JsonFile file) {
             disk.writeIdentity();
             return ALLOWED;
         }
-        return permitted
-                        .filter(issued -> issued.how() == StartPermit.JOIN && issued.used())
-                        .filter(issued -> found.disk() == Disk.BLANK)
+        return storedPermit
+                        .filter(issuedPermit -> issuedPermit.how() == StartPermit.JOIN && issuedPermit.used())
+                        .filter(issuedPermit -> diskState.disk() == Disk.BLANK)
                         .isPresent()
-                ? continueJoining(permitted.get(), found)
-                : deny(found);
+                ? continueJoining(storedPermit.get(), diskState)
+                : deny(diskState);
     }
 
-    private Result use(IssuedPermit issued) throws IOException {
-        switch (issued.how()) {
-            case BOOTSTRAP -> disk.prepareBootstrap(issued.membership());
-            case JOIN -> disk.prepareJoin(issued.membership());
-            case RESTORE -> disk.prepareRestored(issued.membership());
+    private Result applyPermit(IssuedPermit issuedPermit) throws IOException {
+        switch (issuedPermit.how()) {
+            case BOOTSTRAP -> disk.prepareBootstrap(issuedPermit.membership());
+            case JOIN -> disk.prepareJoin(issuedPermit.membership());
+            case RESTORE -> disk.prepareRestored(issuedPermit.membership());
         }
-        markPermitted(issued.how(), issued.membership());
+        markPermitted(issuedPermit.how(), issuedPermit.membership());
         return ALLOWED;
     }
 
     /** A restarted learner keeps the data that it has received, although no committed membership lists it yet. */
-    private Result continueJoining(IssuedPermit issued, ServerDisk.DiskState found) throws IOException {
+    private Result continueJoining(IssuedPermit issuedPermit, ServerDisk.DiskState diskState) throws IOException {
         if (!disk.isLearner()) {
-            return deny(found);
+            return deny(diskState);
         }
-        disk.seed(issued.membership());
+        disk.writeMembership(issuedPermit.membership());
         disk.writeIdentity();
         return ALLOWED;
     }
 
-    private Result deny(ServerDisk.DiskState found) throws IOException {
+    private Result deny(ServerDisk.DiskState diskState) throws IOException {
         revokePermit();
-        return new Result(found.disk(), found.reason());
+        return new Result(diskState.disk(), diskState.reason());
     }
 }

@@ -74,29 +74,30 @@ public final class Supervisor implements AutoCloseable {
     }
 
     /** Adopts the processes that an earlier daemon left running. */
-    public void adopt(EnsembleId ensemble, Optional<ServerConfiguration> applied, SortedMap<Integer, Ports> replicas)
+    public void adopt(
+            EnsembleId ensemble, Optional<ServerConfiguration> configuration, SortedMap<Integer, Ports> replicas)
             throws IOException {
         for (Map.Entry<Integer, Ports> replica : replicas.entrySet()) {
-            slot(ensemble, replica.getKey(), replica.getValue()).adopt(applied);
+            getOrCreateSlot(ensemble, replica.getKey(), replica.getValue()).adopt(configuration);
         }
     }
 
     /** Keeps a server running for each of these replicas, and uses this configuration for all future starts. */
-    public void keep(EnsembleId ensemble, ServerConfiguration applied, SortedMap<Integer, Ports> replicas)
+    public void keep(EnsembleId ensemble, ServerConfiguration configuration, SortedMap<Integer, Ports> replicas)
             throws IOException {
         for (Map.Entry<Integer, Ports> replica : replicas.entrySet()) {
-            ServerSlot slot = slot(ensemble, replica.getKey(), replica.getValue());
-            if (slot.keep(applied)) {
+            ServerSlot slot = getOrCreateSlot(ensemble, replica.getKey(), replica.getValue());
+            if (slot.keepRunning(configuration)) {
                 scheduleStart(ensemble, slot);
             }
         }
     }
 
     /** See {@link ServerSlot#permit}. */
-    public boolean permit(EnsembleId ensemble, int id, String uid, StartPermit how, List<String> membership)
+    public boolean permit(EnsembleId ensemble, int id, String uid, StartPermit permitType, List<String> membership)
             throws IOException {
         ServerSlot slot = slots(ensemble).get(id);
-        if (slot == null || !slot.permit(uid, how, membership)) {
+        if (slot == null || !slot.permit(uid, permitType, membership)) {
             return false;
         }
         scheduleStart(ensemble, slot);
@@ -105,12 +106,12 @@ public final class Supervisor implements AutoCloseable {
 
     /** Stops the servers with ids above {@code replicas}, and removes their slots. The data is kept. */
     public void scaleDown(EnsembleId ensemble, int replicas) throws IOException {
-        SortedMap<Integer, ServerSlot> beyond = slots(ensemble).tailMap(replicas + 1);
-        beyond.values().forEach(ServerSlot::signalKill);
-        for (ServerSlot slot : beyond.values()) {
+        SortedMap<Integer, ServerSlot> excessSlots = slots(ensemble).tailMap(replicas + 1);
+        excessSlots.values().forEach(ServerSlot::signalKill);
+        for (ServerSlot slot : excessSlots.values()) {
             slot.scaleDown();
         }
-        slots.computeIfPresent(ensemble, (key, all) -> new TreeMap<>(all.headMap(replicas + 1)));
+        slots.computeIfPresent(ensemble, (key, currentSlots) -> new TreeMap<>(currentSlots.headMap(replicas + 1)));
     }
 
     /** See {@link ServerSlot#restart}. */
@@ -127,7 +128,7 @@ public final class Supervisor implements AutoCloseable {
     public void end(EnsembleId ensemble) throws IOException {
         slots(ensemble).values().forEach(ServerSlot::signalKill);
         for (ServerSlot slot : slots(ensemble).values()) {
-            slot.end();
+            slot.stop();
         }
     }
 
@@ -143,30 +144,31 @@ public final class Supervisor implements AutoCloseable {
             }
         }
         if (!failures.isEmpty()) {
-            IOException first = failures.get(0);
-            failures.stream().skip(1).forEach(first::addSuppressed);
-            throw first;
+            IOException firstFailure = failures.get(0);
+            failures.stream().skip(1).forEach(firstFailure::addSuppressed);
+            throw firstFailure;
         }
     }
 
-    private ServerSlot slot(EnsembleId ensemble, int id, Ports ports) {
-        return slots.compute(ensemble, (key, before) -> {
-                    SortedMap<Integer, ServerSlot> after = before == null ? new TreeMap<>() : new TreeMap<>(before);
-                    after.computeIfAbsent(
+    private ServerSlot getOrCreateSlot(EnsembleId ensemble, int id, Ports ports) {
+        return slots.compute(ensemble, (key, oldSlots) -> {
+                    SortedMap<Integer, ServerSlot> newSlots =
+                            oldSlots == null ? new TreeMap<>() : new TreeMap<>(oldSlots);
+                    newSlots.computeIfAbsent(
                             id,
-                            missing -> new ServerSlot(
+                            unusedId -> new ServerSlot(
                                     disk(ensemble, id),
                                     ports,
                                     clock,
                                     command,
-                                    (slot, uid) -> schedule(Duration.ZERO, () -> exited(ensemble, slot, uid))));
-                    return after;
+                                    (slot, uid) -> schedule(Duration.ZERO, () -> handleExit(ensemble, slot, uid))));
+                    return newSlots;
                 })
                 .get(id);
     }
 
-    private void exited(EnsembleId ensemble, ServerSlot slot, String uid) throws IOException {
-        if (slot.exited(uid)) {
+    private void handleExit(EnsembleId ensemble, ServerSlot slot, String uid) throws IOException {
+        if (slot.recordExit(uid)) {
             LogEntry.of("server process exited")
                     .with(LogKey.ENSEMBLE, ensemble)
                     .with(LogKey.REASON, slot.state().reason())
@@ -183,9 +185,9 @@ public final class Supervisor implements AutoCloseable {
      */
     private void scheduleStart(EnsembleId ensemble, ServerSlot slot) {
         slot.nextStartDelay()
-                .ifPresent(delay -> scheduledStarts.compute(slot, (key, earlier) -> {
-                    if (earlier != null) {
-                        earlier.cancel(false);
+                .ifPresent(delay -> scheduledStarts.compute(slot, (key, previousStart) -> {
+                    if (previousStart != null) {
+                        previousStart.cancel(false);
                     }
                     return schedule(delay, () -> startIfDown(ensemble, slot)).orElse(null);
                 }));

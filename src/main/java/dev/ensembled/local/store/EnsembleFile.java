@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /**
  * The content of an ensemble's file in the store.
  *
- * @param digest the digest of the spec as it was accepted, which reveals manual edits of the file
+ * @param digest the digest of the spec as it was accepted, which reveals manual edits to the file
  */
 record EnsembleFile(
         EnsembleId id, EnsembleSpec spec, long generation, String digest, SourceStatus source, EnsembleStatus status) {
@@ -29,27 +29,27 @@ record EnsembleFile(
     }
 
     /** Returns the content to store when a spec is accepted. */
-    static EnsembleFile accepting(
-            EnsembleId id, EnsembleSpec spec, SourceStatus source, Optional<EnsembleFile> before) {
+    static EnsembleFile forAcceptedSpec(
+            EnsembleId id, EnsembleSpec spec, SourceStatus source, Optional<EnsembleFile> previous) {
         String digest = digestOf(spec);
-        long generation = before.map(EnsembleFile::generation).orElse(0L);
-        boolean isSame =
-                before.filter(file -> digestOf(file.spec()).equals(digest)).isPresent();
+        long generation = previous.map(EnsembleFile::generation).orElse(0L);
+        boolean isUnchanged =
+                previous.filter(file -> digestOf(file.spec()).equals(digest)).isPresent();
         return new EnsembleFile(
                 id,
-                isSame ? before.get().spec() : spec,
-                isSame ? generation : generation + 1,
+                isUnchanged ? previous.get().spec() : spec,
+                isUnchanged ? generation : generation + 1,
                 digest,
                 source,
-                before.map(EnsembleFile::status).orElseGet(EnsembleStatus::empty));
+                previous.map(EnsembleFile::status).orElseGet(EnsembleStatus::empty));
     }
 
-    EnsembleFile with(SourceStatus other) {
-        return new EnsembleFile(id, spec, generation, digest, other, status);
+    EnsembleFile with(SourceStatus newSource) {
+        return new EnsembleFile(id, spec, generation, digest, newSource, status);
     }
 
-    EnsembleFile with(EnsembleStatus other) {
-        return new EnsembleFile(id, spec, generation, digest, source, other);
+    EnsembleFile with(EnsembleStatus newStatus) {
+        return new EnsembleFile(id, spec, generation, digest, source, newStatus);
     }
 
     StoredEnsemble ensemble(Requests requests) {
@@ -65,7 +65,7 @@ record EnsembleFile(
 
     private static String digestOf(EnsembleSpec spec) {
         try {
-            // Converted to a tree with sorted keys, because the order of the keys in a map is not a change of the spec.
+            // Convert to a tree with sorted keys, because reordering the keys of a map is not a spec change.
             Object tree = JsonFile.JSON.convertValue(spec, TreeMap.class);
             return Digest.of(JsonFile.JSON
                     .writer()

@@ -25,19 +25,19 @@ final class EventLog {
 
     private final Path file;
     private final Clock clock;
-    private final RecentEvents recent;
+    private final RecentEvents recentEvents;
 
-    EventLog(Path file, RecentEvents recent, Clock clock) {
+    EventLog(Path file, RecentEvents recentEvents, Clock clock) {
         this.file = file;
-        this.recent = recent;
+        this.recentEvents = recentEvents;
         this.clock = clock;
     }
 
     synchronized void append(EnsembleId id, EnsembleEvent event) {
-        Published published = new Published(clock.instant(), event);
-        recent.add(id, published);
+        Published publishedEvent = new Published(clock.instant(), event);
+        recentEvents.add(id, publishedEvent);
         try {
-            write(id, published);
+            write(id, publishedEvent);
         } catch (IOException e) {
             LogEntry.of("cannot write the event to the log file")
                     .with(LogKey.FILE, file)
@@ -49,18 +49,18 @@ final class EventLog {
 
     /** The latest events since the daemon started. */
     RecentEvents recent() {
-        return recent;
+        return recentEvents;
     }
 
-    private void write(EnsembleId id, Published published) throws IOException {
+    private void write(EnsembleId id, Published publishedEvent) throws IOException {
         Files.createDirectories(file.getParent());
         if (Files.exists(file) && Files.size(file) > MAX_BYTES) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
-        EnsembleEvent event = published.event();
+        EnsembleEvent event = publishedEvent.event();
         String line = "%s %s %s %s: %s%n"
                 .formatted(
-                        published.at(),
+                        publishedEvent.at(),
                         event.warning() ? "Warning" : "Normal",
                         id,
                         event.reason(),

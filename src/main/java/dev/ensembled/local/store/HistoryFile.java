@@ -27,7 +27,7 @@ record HistoryFile(Path path) {
         } catch (NoSuchFileException e) {
             return History.EMPTY;
         } catch (UnreadableHistoryException e) {
-            putAside(e.getMessage());
+            moveAside(e.getMessage());
             return History.EMPTY;
         } catch (IOException e) {
             throw new RetryLaterException("cannot read the history: " + path, e);
@@ -46,7 +46,7 @@ record HistoryFile(Path path) {
         }
     }
 
-    private void putAside(String cause) {
+    private void moveAside(String cause) {
         LogEntry.of("the history cannot be read, a new one begins; the old one is kept as this file")
                 .with(LogKey.FILE, path + ".unreadable")
                 .with(LogKey.REASON, cause)

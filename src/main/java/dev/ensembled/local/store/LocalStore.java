@@ -37,7 +37,7 @@ import org.jboss.logging.Logger;
  */
 public final class LocalStore implements EnsembleStore {
     private static final Logger LOG = Logger.getLogger(LocalStore.class);
-    private final InMemoryState inMemory = new InMemoryState();
+    private final InMemoryState inMemoryState = new InMemoryState();
     private final StoreFiles files;
     private final RequestFiles requests;
     private final EventLog events;
@@ -47,7 +47,7 @@ public final class LocalStore implements EnsembleStore {
     public LocalStore(Path dir, Clock clock) {
         this.files = new StoreFiles(dir.resolve("store"));
         this.requests = new RequestFiles(dir.resolve("requests"));
-        this.events = new EventLog(dir.resolve("events.log"), new RecentEvents(inMemory), clock);
+        this.events = new EventLog(dir.resolve("events.log"), new RecentEvents(inMemoryState), clock);
     }
 
     /** Sets the listener that is called whenever a commit changes or removes an ensemble's spec. */
@@ -57,44 +57,44 @@ public final class LocalStore implements EnsembleStore {
 
     @Override
     public synchronized List<StoredEnsemble> list() {
-        List<StoredEnsemble> accepted = new ArrayList<>();
-        for (Path file : files.stored()) {
+        List<StoredEnsemble> ensembles = new ArrayList<>();
+        for (Path file : files.listEnsembleFiles()) {
             try {
-                read(file).map(this::ensemble).ifPresent(accepted::add);
+                read(file).map(this::toEnsemble).ifPresent(ensembles::add);
             } catch (IOException | RetryLaterException e) {
                 LogEntry.of("cannot read the stored ensemble, file not changed")
                         .with(LogKey.REASON, e.getMessage())
                         .debug(LOG);
             }
         }
-        return accepted;
+        return ensembles;
     }
 
     @Override
     public synchronized Set<EnsembleId> unreadable() {
-        Set<EnsembleId> unreadable = new TreeSet<>();
-        for (Path file : files.stored()) {
+        Set<EnsembleId> unreadableIds = new TreeSet<>();
+        for (Path file : files.listEnsembleFiles()) {
             try {
-                read(file).ifPresent(this::ensemble);
+                read(file).ifPresent(this::toEnsemble);
             } catch (IOException | RetryLaterException e) {
-                unreadable.add(StoreFiles.idOf(file));
+                unreadableIds.add(StoreFiles.idOf(file));
             }
         }
-        return unreadable;
+        return unreadableIds;
     }
 
     @Override
     public InMemoryState inMemory() {
-        return inMemory;
+        return inMemoryState;
     }
 
     @Override
     public synchronized Optional<StoredEnsemble> get(EnsembleId id) {
-        return read(id).map(this::ensemble);
+        return read(id).map(this::toEnsemble);
     }
 
-    private StoredEnsemble ensemble(EnsembleFile stored) {
-        return stored.ensemble(requests.of(stored.id()));
+    private StoredEnsemble toEnsemble(EnsembleFile ensembleFile) {
+        return ensembleFile.ensemble(requests.of(ensembleFile.id()));
     }
 
     /** The user requests, which the CLI writes. */
@@ -105,28 +105,29 @@ public final class LocalStore implements EnsembleStore {
     @Override
     public synchronized void accept(ZooKeeperEnsemble resource, SourceStatus source) {
         EnsembleId id = resource.id();
-        Optional<EnsembleFile> before = read(id);
-        EnsembleFile after = EnsembleFile.accepting(id, resource.getSpec(), source, before);
-        if (!before.equals(Optional.of(after))) {
-            write(after);
+        Optional<EnsembleFile> previous = read(id);
+        EnsembleFile updatedFile = EnsembleFile.forAcceptedSpec(id, resource.getSpec(), source, previous);
+        if (!previous.equals(Optional.of(updatedFile))) {
+            write(updatedFile);
             listener.accept(id);
         }
-        deleteRemoval(id);
+        deleteRemovalMarker(id);
     }
 
     @Override
     public synchronized void mark(EnsembleId id, SourceStatus source) {
-        read(id).filter(stored -> !Objects.equals(stored.source(), source))
-                .ifPresent(stored -> write(stored.with(source)));
+        read(id).filter(ensembleFile -> !Objects.equals(ensembleFile.source(), source))
+                .ifPresent(ensembleFile -> write(ensembleFile.with(source)));
     }
 
     @Override
     public synchronized void remove(EnsembleId id, SourceStatus source) {
         try {
-            // Renamed instead of deleted, so that if this daemon is killed, the next one still stops the servers.
+            // Rename the file instead of deleting it, so that if this daemon is killed, the next daemon still stops the
+            // servers.
             Files.move(
                     files.of(id),
-                    files.removal(id),
+                    files.removalMarker(id),
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
             requests.withdrawAll(id);
@@ -146,26 +147,26 @@ public final class LocalStore implements EnsembleStore {
      * as a removal.
      */
     public synchronized Set<EnsembleId> removed() {
-        return files.removed().stream().map(StoreFiles::idOf).collect(Collectors.toSet());
+        return files.listRemovalMarkers().stream().map(StoreFiles::idOf).collect(Collectors.toSet());
     }
 
     /** Forgets a removed ensemble once its servers have stopped. */
     public synchronized void forget(EnsembleId id) {
-        deleteRemoval(id);
+        deleteRemovalMarker(id);
     }
 
-    private void deleteRemoval(EnsembleId id) {
+    private void deleteRemovalMarker(EnsembleId id) {
         try {
-            Files.deleteIfExists(files.removal(id));
+            Files.deleteIfExists(files.removalMarker(id));
         } catch (IOException e) {
-            throw new RetryLaterException("cannot delete " + files.removal(id), e);
+            throw new RetryLaterException("cannot delete " + files.removalMarker(id), e);
         }
     }
 
     @Override
-    public synchronized void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status) {
-        read(id).filter(stored -> !Objects.equals(stored.status(), status))
-                .ifPresent(stored -> write(stored.with(status)));
+    public synchronized void writeStatus(EnsembleId id, EnsembleStatus previous, EnsembleStatus status) {
+        read(id).filter(ensembleFile -> !Objects.equals(ensembleFile.status(), status))
+                .ifPresent(ensembleFile -> write(ensembleFile.with(status)));
     }
 
     @Override
@@ -179,7 +180,7 @@ public final class LocalStore implements EnsembleStore {
     }
 
     @Override
-    public synchronized void writeHistory(EnsembleId id, History before, History history) {
+    public synchronized void writeHistory(EnsembleId id, History previous, History history) {
         if (Files.exists(files.of(id))) {
             new HistoryFile(files.history(id)).write(history);
         }
@@ -200,19 +201,19 @@ public final class LocalStore implements EnsembleStore {
 
     /** Reads a file, and rejects it if its name does not match the ensemble inside, as with a renamed copy. */
     private Optional<EnsembleFile> read(Path file) throws IOException {
-        Optional<EnsembleFile> stored = StoreFiles.json(file).read(EnsembleFile.class);
-        if (stored.isPresent() && !file.equals(files.of(stored.get().id()))) {
+        Optional<EnsembleFile> ensembleFile = StoreFiles.json(file).read(EnsembleFile.class);
+        if (ensembleFile.isPresent() && !file.equals(files.of(ensembleFile.get().id()))) {
             throw new UnreadableFileException(
-                    file, "it describes the ensemble " + stored.get().id(), StoreFiles.REMEDY, null);
+                    file, "it describes the ensemble " + ensembleFile.get().id(), StoreFiles.REMEDY, null);
         }
-        return stored;
+        return ensembleFile;
     }
 
-    private void write(EnsembleFile stored) {
+    private void write(EnsembleFile ensembleFile) {
         try {
-            StoreFiles.json(files.of(stored.id())).write(stored);
+            StoreFiles.json(files.of(ensembleFile.id())).write(ensembleFile);
         } catch (IOException e) {
-            throw new RetryLaterException("cannot store the ensemble: " + files.of(stored.id()), e);
+            throw new RetryLaterException("cannot store the ensemble: " + files.of(ensembleFile.id()), e);
         }
     }
 }

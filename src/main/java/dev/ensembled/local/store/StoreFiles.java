@@ -24,23 +24,23 @@ record StoreFiles(Path directory) {
             "Restore it from a backup, or delete it; after a deletion the spec is accepted from Git again, and the servers keep"
                     + " running";
 
-    /** Limits how much of a history file is read into memory. Larger than any valid history. */
+    /** Limits how much of a history file is read into memory. The limit exceeds the size of any valid history. */
     private static final int MAX_HISTORY_BYTES = 4 * History.MAX_BYTES;
 
-    private static final String STORED = ".json";
-    private static final String REMOVED = ".removed";
-    private static final String HISTORY = ".history";
+    private static final String ENSEMBLE_SUFFIX = ".json";
+    private static final String REMOVED_SUFFIX = ".removed";
+    private static final String HISTORY_SUFFIX = ".history";
 
     Path of(EnsembleId id) {
-        return directory.resolve(id.namespace() + "." + id.name() + STORED);
+        return directory.resolve(id.namespace() + "." + id.name() + ENSEMBLE_SUFFIX);
     }
 
-    Path removal(EnsembleId id) {
-        return directory.resolve(id.namespace() + "." + id.name() + REMOVED);
+    Path removalMarker(EnsembleId id) {
+        return directory.resolve(id.namespace() + "." + id.name() + REMOVED_SUFFIX);
     }
 
     Path history(EnsembleId id) {
-        return directory.resolve(id.namespace() + "." + id.name() + HISTORY);
+        return directory.resolve(id.namespace() + "." + id.name() + HISTORY_SUFFIX);
     }
 
     /**
@@ -58,12 +58,12 @@ record StoreFiles(Path directory) {
         return new JsonFile(file, REMEDY);
     }
 
-    List<Path> stored() {
-        return list(STORED);
+    List<Path> listEnsembleFiles() {
+        return list(ENSEMBLE_SUFFIX);
     }
 
-    List<Path> removed() {
-        return list(REMOVED);
+    List<Path> listRemovalMarkers() {
+        return list(REMOVED_SUFFIX);
     }
 
     /** Derives the id of the ensemble from a file name. */

@@ -37,14 +37,14 @@ public final class StoreReader {
      *     says what to do
      */
     public List<ObjectNode> list() throws IOException {
-        List<ObjectNode> found = new ArrayList<>();
-        for (Path file : files.stored()) {
+        List<ObjectNode> resources = new ArrayList<>();
+        for (Path file : files.listEnsembleFiles()) {
             Optional<JsonNode> content = StoreFiles.json(file).read(JsonNode.class);
             if (content.isPresent()) {
-                found.add(resource(file, content.get()));
+                resources.add(toResource(file, content.get()));
             }
         }
-        return found;
+        return resources;
     }
 
     /**
@@ -69,14 +69,14 @@ public final class StoreReader {
         return requests;
     }
 
-    private ObjectNode resource(Path file, JsonNode content) throws IOException {
+    private ObjectNode toResource(Path file, JsonNode content) throws IOException {
         EnsembleId id = StoreFiles.idOf(file);
         if (!id.namespace().equals(content.at("/id/namespace").asText())
                 || !id.name().equals(content.at("/id/name").asText())) {
-            throw unreadable(file, "it does not describe the ensemble " + id);
+            throw unreadableFileError(file, "it does not describe the ensemble " + id);
         }
         if (!content.at("/spec/version").isTextual()) {
-            throw unreadable(file, "it has no spec with a version");
+            throw unreadableFileError(file, "it has no spec with a version");
         }
         ObjectNode resource = JsonNodeFactory.instance.objectNode();
         resource.put("apiVersion", ZooKeeperEnsemble.API_VERSION);
@@ -96,7 +96,7 @@ public final class StoreReader {
         return resource;
     }
 
-    private static UnreadableFileException unreadable(Path file, String reason) {
+    private static UnreadableFileException unreadableFileError(Path file, String reason) {
         return new UnreadableFileException(file, reason, StoreFiles.REMEDY, null);
     }
 }

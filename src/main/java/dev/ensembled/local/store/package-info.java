@@ -1,2 +1,2 @@
-/** The accepted specs as files. */
+/** Stores the accepted specs as files. */
 package dev.ensembled.local.store;

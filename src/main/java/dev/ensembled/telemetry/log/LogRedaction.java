@@ -63,12 +63,12 @@ public final class LogRedaction implements Filter {
     /** Redacts each value of a structured entry separately, and stores it as a field. */
     private void redactFields(LogRecord entry) {
         Object[] parameters = entry.getParameters();
-        if (entry instanceof ExtLogRecord extended
+        if (entry instanceof ExtLogRecord extRecord
                 && parameters != null
                 && parameters.length == 1
                 && parameters[0] instanceof LogEntry line) {
             LogEntry redacted = line.map(value -> SafeText.of(Redaction.text(value)));
-            redacted.fields().forEach(extended::putMdc);
+            redacted.fields().forEach(extRecord::putMdc);
             rewrite(entry, json ? redacted.message() : redacted.toString());
         }
     }
@@ -85,8 +85,8 @@ public final class LogRedaction implements Filter {
 
     /** Returns the exception unchanged unless it, or one of its causes, has a multi-line message. */
     private static Throwable withOneLineMessages(Throwable thrown, int depth) {
-        boolean last = thrown.getCause() == null || depth > MAX_DEPTH;
-        Throwable cause = last ? thrown.getCause() : withOneLineMessages(thrown.getCause(), depth + 1);
+        boolean isLastCause = thrown.getCause() == null || depth > MAX_DEPTH;
+        Throwable cause = isLastCause ? thrown.getCause() : withOneLineMessages(thrown.getCause(), depth + 1);
         String text = thrown.toString();
         return SafeText.of(text).equals(text) && cause == thrown.getCause()
                 ? thrown
@@ -94,8 +94,8 @@ public final class LogRedaction implements Filter {
     }
 
     private static void rewrite(LogRecord entry, String text) {
-        if (entry instanceof ExtLogRecord extended) {
-            extended.setMessage(text, FormatStyle.NO_FORMAT);
+        if (entry instanceof ExtLogRecord extRecord) {
+            extRecord.setMessage(text, FormatStyle.NO_FORMAT);
         } else {
             entry.setMessage(text);
         }

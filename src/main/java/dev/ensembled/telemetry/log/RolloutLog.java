@@ -28,14 +28,14 @@ public final class RolloutLog implements ProgressListener {
     /**
      * Creates a listener.
      *
-     * @param traces returns the id of the trace of an ensemble's rollout, if it is traced
+     * @param traces returns the trace id of an ensemble's rollout, if it is traced
      */
     public RolloutLog(Function<EnsembleId, Optional<String>> traces) {
         this.traces = traces;
     }
 
     @Override
-    public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
+    public void rolloutBegan(Subject subject, Instant startTime, boolean foundInProgress) {
         entry(foundInProgress ? "rollout found in progress" : "rollout began", subject)
                 .with(LogKey.TRACE, traces.apply(subject.ensemble()))
                 .info(LOG);
@@ -67,11 +67,11 @@ public final class RolloutLog implements ProgressListener {
     }
 
     @Override
-    public void memberBack(Subject subject, int member, String role, Duration took) {
+    public void memberBack(Subject subject, int member, String role, Duration duration) {
         entry("member back", subject)
                 .with(LogKey.MEMBER, member)
                 .with(LogKey.ROLE, role)
-                .with(LogKey.MS, took.toMillis())
+                .with(LogKey.MS, duration.toMillis())
                 .info(LOG);
     }
 
@@ -81,10 +81,10 @@ public final class RolloutLog implements ProgressListener {
     }
 
     @Override
-    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
-        entry(before.isEmpty() ? "gate closed" : "gate changed", subject)
+    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> previousGate) {
+        entry(previousGate.isEmpty() ? "gate closed" : "gate changed", subject)
                 .with(LogKey.GATE, gate.gate())
-                .with(LogKey.BEFORE, before.map(ClosedGate::gate).filter(previous -> previous != gate.gate()))
+                .with(LogKey.BEFORE, previousGate.map(ClosedGate::gate).filter(previous -> previous != gate.gate()))
                 .with(LogKey.CLASS, gate.stalled() ? "stalled" : "wait")
                 .with(LogKey.OPENS, gate.gate().waitsFor().name().toLowerCase(Locale.ROOT))
                 .with(LogKey.REASON, gate.reason())
@@ -149,10 +149,10 @@ public final class RolloutLog implements ProgressListener {
     }
 
     @Override
-    public void findingCleared(Subject subject, VitalSign sign, Duration lasted) {
+    public void findingCleared(Subject subject, VitalSign sign, Duration duration) {
         entry("finding cleared", subject)
                 .with(LogKey.NAME, sign.condition())
-                .with(LogKey.MS, lasted.toMillis())
+                .with(LogKey.MS, duration.toMillis())
                 .info(LOG);
     }
 
@@ -174,25 +174,25 @@ public final class RolloutLog implements ProgressListener {
     private record WithOutcome(LogEntry entry, String decisionReason) implements Outcome.Visitor<LogEntry> {
         @Override
         public LogEntry visit(Outcome.Applied outcome) {
-            return with(outcome, decisionReason);
+            return append(outcome, decisionReason);
         }
 
         @Override
         public LogEntry visit(Outcome.Blocked outcome) {
-            return with(outcome, outcome.reason()).with(LogKey.GATE, outcome.gate());
+            return append(outcome, outcome.reason()).with(LogKey.GATE, outcome.gate());
         }
 
         @Override
         public LogEntry visit(Outcome.SanityTestFailed outcome) {
-            return with(outcome, outcome.reason());
+            return append(outcome, outcome.reason());
         }
 
         @Override
         public LogEntry visit(Outcome.Stale outcome) {
-            return with(outcome, outcome.reason());
+            return append(outcome, outcome.reason());
         }
 
-        private LogEntry with(Outcome outcome, String reason) {
+        private LogEntry append(Outcome outcome, String reason) {
             return entry.with(LogKey.OUTCOME, outcome.word()).with(LogKey.REASON, reason);
         }
     }

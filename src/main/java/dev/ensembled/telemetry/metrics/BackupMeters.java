@@ -19,7 +19,7 @@ final class BackupMeters {
     private final Tags tags;
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
-    private volatile EnsembleStatus latest;
+    private volatile EnsembleStatus latestStatus;
 
     BackupMeters(Tags tags, MeterRegistry registry) {
         this.tags = tags;
@@ -27,7 +27,7 @@ final class BackupMeters {
     }
 
     void update(EnsembleStatus status) {
-        latest = status;
+        latestStatus = status;
         if (status.backup() == null) {
             remove();
         } else if (meters.isEmpty()) {
@@ -40,7 +40,7 @@ final class BackupMeters {
                 "ensembled.backup.last.success.timestamp",
                 "seconds",
                 "When the newest backup began, as Unix time.",
-                newest -> newest.instant().getEpochSecond());
+                backup -> backup.instant().getEpochSecond());
         newestBackupGauge("ensembled.backup.size", "bytes", "Size of the newest backup.", Backup::bytes);
         newestBackupGauge("ensembled.backup.duration", "seconds", "How long the newest backup took.", Backup::seconds);
         gauge(
@@ -72,7 +72,7 @@ final class BackupMeters {
     }
 
     private void gauge(String name, String unit, String description, ToDoubleFunction<EnsembleStatus> value) {
-        meters.add(Gauge.builder(name, () -> value.applyAsDouble(latest))
+        meters.add(Gauge.builder(name, () -> value.applyAsDouble(latestStatus))
                 .description(description)
                 .baseUnit(unit)
                 .tags(tags)

@@ -25,14 +25,14 @@ public final class CycleMetrics implements Driver.Listener {
 
     private final MeterRegistry registry;
     private final Map<EnsembleId, EnsembleMeters> ensembles = new ConcurrentHashMap<>();
-    private final Timer successful;
-    private final Timer failed;
+    private final Timer successTimer;
+    private final Timer failureTimer;
 
     /** Registers the meters that all ensembles share. */
     public CycleMetrics(MeterRegistry registry) {
         this.registry = registry;
-        this.successful = timer("success");
-        this.failed = timer("failure");
+        this.successTimer = timer("success");
+        this.failureTimer = timer("failure");
     }
 
     private Timer timer(String result) {
@@ -45,7 +45,7 @@ public final class CycleMetrics implements Driver.Listener {
 
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
-        (latest.failure().isEmpty() ? successful : failed).record(latest.took());
+        (latest.failure().isEmpty() ? successTimer : failureTimer).record(latest.took());
         EnsembleMeters meters = ensembles.get(id);
         if (meters == null) {
             ensembles.put(id, new EnsembleMeters(id, latest, registry));

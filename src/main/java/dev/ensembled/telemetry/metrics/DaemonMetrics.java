@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
 /** The meters of the daemon itself: its queues and its Git sources. */
 @Singleton
 public class DaemonMetrics {
-    private static final double MILLIS = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
 
     private final Driver driver;
     private final Leadership leadership;
@@ -55,7 +55,7 @@ public class DaemonMetrics {
         apiRequests.get().keySet().forEach(method -> FunctionCounter.builder(
                         "ensembled.kubernetes.requests",
                         this,
-                        each -> apiRequests.get().getOrDefault(method, 0L))
+                        owner -> apiRequests.get().getOrDefault(method, 0L))
                 .description("Requests to the API server; a watch counts once.")
                 .tag("method", method)
                 .register(registry));
@@ -63,30 +63,30 @@ public class DaemonMetrics {
     }
 
     private void registerQueues() {
-        Gauge.builder("ensembled.leader", leadership, each -> each.mayAct() && driver.leads() ? 1 : 0)
+        Gauge.builder("ensembled.leader", leadership, owner -> owner.mayAct() && driver.leads() ? 1 : 0)
                 .description("1 if this replica leads and has begun to act, otherwise 0.")
                 .register(registry);
         Gauge.builder("ensembled.queue.depth", driver, Driver::waiting)
                 .description("Ensembles that are due and wait for a worker.")
                 .register(registry);
-        TimeGauge.builder("ensembled.queue.oldest", driver, TimeUnit.MILLISECONDS, each -> each.longestWait()
+        TimeGauge.builder("ensembled.queue.oldest", driver, TimeUnit.MILLISECONDS, owner -> owner.longestWait()
                         .toMillis())
                 .description("How long the first of them has been waiting; 0 if none waits.")
                 .register(registry);
         forges.waiting().keySet().forEach(source -> Gauge.builder(
-                        "ensembled.forge.queue.depth", forges, each -> each.waiting()
+                        "ensembled.forge.queue.depth", forges, owner -> owner.waiting()
                                 .getOrDefault(source, 0))
                 .description("Comments and statuses that wait to be written to a source's Git provider.")
                 .tag("source", source)
                 .register(registry));
         notifier.waiting().keySet().forEach(receiver -> Gauge.builder(
-                        "ensembled.notification.queue.depth", notifier, each -> each.waiting()
+                        "ensembled.notification.queue.depth", notifier, owner -> owner.waiting()
                                 .getOrDefault(receiver, 0))
                 .description("Notifications that are not delivered yet.")
                 .tag("receiver", receiver)
                 .register(registry));
         notifier.dropped().keySet().forEach(receiver -> FunctionCounter.builder(
-                        "ensembled.notifications.dropped", notifier, each -> each.dropped()
+                        "ensembled.notifications.dropped", notifier, owner -> owner.dropped()
                                 .getOrDefault(receiver, 0L))
                 .description("Notifications that will never be delivered: rejected, too old, or too many waited.")
                 .tag("receiver", receiver)
@@ -95,29 +95,30 @@ public class DaemonMetrics {
 
     private void registerSource(String name) {
         Tags tags = Tags.of("source", name);
-        fetches(name, tags.and("result", "success"), Fetches::successful);
-        fetches(name, tags.and("result", "failure"), Fetches::failed);
+        registerFetchCounter(name, tags.and("result", "success"), Fetches::successful);
+        registerFetchCounter(name, tags.and("result", "failure"), Fetches::failed);
         FunctionCounter.builder(
                         "ensembled.source.fetch",
                         sources,
-                        each -> fetches(name).took().toMillis() / MILLIS)
+                        owner -> fetches(name).took().toMillis() / MILLIS_PER_SECOND)
                 .description("Time that all fetches of a source took together.")
                 .baseUnit("seconds")
                 .tags(tags)
                 .register(registry);
-        Gauge.builder("ensembled.source.last.successful.fetch.timestamp", sources, each -> state(name)
+        Gauge.builder("ensembled.source.last.successful.fetch.timestamp", sources, owner -> state(name)
                         .lastSuccess()
-                        .map(time -> time.toEpochMilli() / MILLIS)
+                        .map(time -> time.toEpochMilli() / MILLIS_PER_SECOND)
                         .orElse(Double.NaN))
                 .description("When a fetch of a source last succeeded, as Unix time.")
                 .baseUnit("seconds")
                 .tags(tags)
                 .register(registry);
-        gauge(name, tags, "violations", "Validation errors in the files of a source.", state -> state.violations()
+        registerGauge(
+                name, tags, "violations", "Validation errors in the files of a source.", state -> state.violations()
+                        .size());
+        registerGauge(name, tags, "ensembles", "Ensembles of a source.", state -> state.ensembles()
                 .size());
-        gauge(name, tags, "ensembles", "Ensembles of a source.", state -> state.ensembles()
-                .size());
-        gauge(
+        registerGauge(
                 name,
                 tags,
                 "ensembles.unsynced",
@@ -125,15 +126,16 @@ public class DaemonMetrics {
                 state -> state.unsyncedEnsembles().size());
     }
 
-    private void fetches(String name, Tags tags, ToDoubleFunction<Fetches> count) {
-        FunctionCounter.builder("ensembled.source.fetches", sources, each -> count.applyAsDouble(fetches(name)))
+    private void registerFetchCounter(String name, Tags tags, ToDoubleFunction<Fetches> count) {
+        FunctionCounter.builder("ensembled.source.fetches", sources, owner -> count.applyAsDouble(fetches(name)))
                 .description("Fetches of a source.")
                 .tags(tags)
                 .register(registry);
     }
 
-    private void gauge(String name, Tags tags, String suffix, String description, ToDoubleFunction<GitState> value) {
-        Gauge.builder("ensembled.source." + suffix, sources, each -> value.applyAsDouble(state(name)))
+    private void registerGauge(
+            String name, Tags tags, String suffix, String description, ToDoubleFunction<GitState> value) {
+        Gauge.builder("ensembled.source." + suffix, sources, owner -> value.applyAsDouble(state(name)))
                 .description(description)
                 .tags(tags)
                 .register(registry);

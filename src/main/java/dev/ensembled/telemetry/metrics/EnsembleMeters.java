@@ -34,7 +34,7 @@ final class EnsembleMeters {
     /** The low half of a zxid counts the transactions of one leader; the high half is the epoch of that leader. */
     private static final int EPOCH_BITS = 32;
 
-    private static final double MILLIS = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
     private static final List<String> CONDITIONS = Stream.concat(
                     Stream.of(
                             "Ready",
@@ -59,55 +59,55 @@ final class EnsembleMeters {
     private List<CertificateInUse> publishedCertificates = List.of();
     private Optional<Integer> leader = Optional.empty();
 
-    EnsembleMeters(EnsembleId id, ReconcileResult first, MeterRegistry registry) {
+    EnsembleMeters(EnsembleId id, ReconcileResult initialResult, MeterRegistry registry) {
         this.registry = registry;
-        this.latest = first;
+        this.latest = initialResult;
         Tags tags = EnsembleTags.of(id);
         for (String type : CONDITIONS) {
-            gauge(
+            registerGauge(
                     "ensembled.ensemble.condition",
                     "1 while the condition of the ensemble is True, NaN while it is Unknown, else 0.",
                     tags.and("type", type),
-                    result -> condition(result.status(), type));
+                    result -> conditionValue(result.status(), type));
         }
-        gauge(
+        registerGauge(
                 "ensembled.ensemble.bootstrapped",
                 "1 since the ensemble has served with all its members for the first time, else 0.",
                 tags,
                 result -> result.status().wasBootstrapped() ? 1 : 0);
-        gauge(
+        registerGauge(
                 "ensembled.ensemble.stopped",
                 "1 while the ensemble is stopped by its spec, and after a start until it has a leader or is late, else 0.",
                 tags,
                 result -> result.status().expectsOutage() ? 1 : 0);
-        gauge(
+        registerGauge(
                 "ensembled.ensemble.quorum.at.risk",
                 "1 while so many voters share a node or zone that its loss would cost the quorum, else 0.",
                 tags,
                 result -> result.status()
                                 .condition(FaultTolerance.CONDITION)
-                                .filter(tolerant -> FaultTolerance.Reason.isRisk(tolerant.reason()))
+                                .filter(tolerance -> FaultTolerance.Reason.isRisk(tolerance.reason()))
                                 .isPresent()
                         ? 1
                         : 0);
-        gauge("ensembled.members", "Members that exist or should exist.", tags, result -> result.observed()
+        registerGauge("ensembled.members", "Members that exist or should exist.", tags, result -> result.observed()
                 .members()
                 .size());
-        gauge(
+        registerGauge(
                 "ensembled.members.healthy",
                 "Members that serve, and are ready.",
                 tags,
                 result -> result.observed().members().stream()
                         .filter(Member::isHealthy)
                         .count());
-        gauge(
+        registerGauge(
                 "ensembled.members.outdated",
                 "Members that do not run the desired revision yet.",
                 tags,
                 result -> result.status().outdated());
-        meters.add(Gauge.builder(
-                        "ensembled.last.successful.reconcile.timestamp",
-                        () -> latest.succeeded().map(EnsembleMeters::seconds).orElse(Double.NaN))
+        meters.add(Gauge.builder("ensembled.last.successful.reconcile.timestamp", () -> latest.succeeded()
+                        .map(EnsembleMeters::epochSeconds)
+                        .orElse(Double.NaN))
                 .description("When the last successful reconcile cycle ended, as Unix time.")
                 .baseUnit("seconds")
                 .tags(tags)
@@ -132,7 +132,7 @@ final class EnsembleMeters {
                 .tags(tags)
                 .register(registry);
         backups = new BackupMeters(tags, registry);
-        update(first);
+        update(initialResult);
     }
 
     void update(ReconcileResult result) {
@@ -159,7 +159,7 @@ final class EnsembleMeters {
             publishedCertificates = result.observed().certificates();
             certificates.register(
                     publishedCertificates.stream()
-                            .map(row -> MultiGauge.Row.of(Tags.of("use", row.use()), seconds(row.expires())))
+                            .map(row -> MultiGauge.Row.of(Tags.of("use", row.use()), epochSeconds(row.expires())))
                             .toList(),
                     true);
         }
@@ -167,12 +167,13 @@ final class EnsembleMeters {
             publishedRoles = currentRoles;
             roles.register(
                     currentRoles.entrySet().stream()
-                            .map(row -> MultiGauge.Row.of(member(row.getKey()).and("role", row.getValue()), () -> 1))
+                            .map(row ->
+                                    MultiGauge.Row.of(memberTags(row.getKey()).and("role", row.getValue()), () -> 1))
                             .toList(),
                     true);
             lags.register(
                     currentRoles.keySet().stream()
-                            .map(row -> MultiGauge.Row.of(member(row), () -> lag(row)))
+                            .map(row -> MultiGauge.Row.of(memberTags(row), () -> lag(row)))
                             .toList(),
                     true);
         }
@@ -187,7 +188,8 @@ final class EnsembleMeters {
         meters.forEach(registry::remove);
     }
 
-    private void gauge(String name, String description, Tags tags, ToDoubleFunction<ReconcileCycle.Result> value) {
+    private void registerGauge(
+            String name, String description, Tags tags, ToDoubleFunction<ReconcileCycle.Result> value) {
         meters.add(Gauge.builder(
                         name, () -> latest.result().map(value::applyAsDouble).orElse(Double.NaN))
                 .description(description)
@@ -195,7 +197,7 @@ final class EnsembleMeters {
                 .register(registry));
     }
 
-    private static double condition(EnsembleStatus status, String type) {
+    private static double conditionValue(EnsembleStatus status, String type) {
         return switch (status.condition(type).map(Condition::status).orElse("False")) {
             case "True" -> 1;
             case "Unknown" -> Double.NaN;
@@ -203,7 +205,7 @@ final class EnsembleMeters {
         };
     }
 
-    private static Tags member(int id) {
+    private static Tags memberTags(int id) {
         return Tags.of("member", Integer.toString(id));
     }
 
@@ -213,7 +215,7 @@ final class EnsembleMeters {
         Optional<Long> leaderZxid = observation.flatMap(Observed::leader).flatMap(EnsembleMeters::zxid);
         Optional<Long> memberZxid = observation
                 .flatMap(observed -> observed.members().stream()
-                        .filter(each -> each.id() == member)
+                        .filter(candidate -> candidate.id() == member)
                         .findFirst())
                 .flatMap(EnsembleMeters::zxid);
         return leaderZxid.isPresent() && memberZxid.isPresent() && epoch(leaderZxid.get()) == epoch(memberZxid.get())
@@ -229,7 +231,7 @@ final class EnsembleMeters {
         return zxid >>> EPOCH_BITS;
     }
 
-    private static double seconds(Instant time) {
-        return time.toEpochMilli() / MILLIS;
+    private static double epochSeconds(Instant time) {
+        return time.toEpochMilli() / MILLIS_PER_SECOND;
     }
 }

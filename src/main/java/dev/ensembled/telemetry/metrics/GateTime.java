@@ -7,10 +7,10 @@ import java.util.Optional;
 
 /** How long one gate of one ensemble has been closed. Thread-safe. */
 final class GateTime {
-    private static final double MILLIS = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
 
     private final Clock clock;
-    private Duration accumulated = Duration.ZERO;
+    private Duration accumulatedTime = Duration.ZERO;
     private Optional<Instant> closedSince = Optional.empty();
     private boolean stalled;
 
@@ -24,14 +24,14 @@ final class GateTime {
     }
 
     synchronized void open() {
-        accumulated = total();
+        accumulatedTime = total();
         closedSince = Optional.empty();
         stalled = false;
     }
 
     /** The total time for which the gate has been closed, in seconds. */
     synchronized double seconds() {
-        return total().toMillis() / MILLIS;
+        return total().toMillis() / MILLIS_PER_SECOND;
     }
 
     synchronized boolean isClosed() {
@@ -45,7 +45,7 @@ final class GateTime {
 
     private Duration total() {
         return closedSince
-                .map(since -> accumulated.plus(Duration.between(since, clock.instant())))
-                .orElse(accumulated);
+                .map(since -> accumulatedTime.plus(Duration.between(since, clock.instant())))
+                .orElse(accumulatedTime);
     }
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Rollout metrics for each ensemble, and restart durations across all ensembles. Thread-safe. */
 public final class RolloutMetrics implements ProgressListener {
-    private static final double MILLIS = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
 
     /** The buckets range from a process that exits immediately to a server that loads a large snapshot. */
     private static final Duration[] BUCKETS = {
@@ -73,7 +73,7 @@ public final class RolloutMetrics implements ProgressListener {
         private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
         private final Map<Gate, GateTime> gates = new ConcurrentHashMap<>();
         private final Timer rollouts;
-        private final AtomicInteger down = new AtomicInteger();
+        private final AtomicInteger downCount = new AtomicInteger();
         private Optional<Instant> acceptedAt = Optional.empty();
         private double scheduledWaitAtAcceptance;
 
@@ -83,36 +83,36 @@ public final class RolloutMetrics implements ProgressListener {
                     .description("Duration of the rollouts that are done.")
                     .tags(tags)
                     .register(registry));
-            track(Gauge.builder("ensembled.unapplied.spec.age", this::age)
+            track(Gauge.builder("ensembled.unapplied.spec.age", this::ageSeconds)
                     .description("How long the newest spec has been rolled out; 0 if it is carried out.")
                     .baseUnit("seconds")
                     .tags(tags)
                     .register(registry));
-            track(Gauge.builder("ensembled.unapplied.spec.active", this::active)
+            track(Gauge.builder("ensembled.unapplied.spec.active", this::activeSeconds)
                     .description("The same time without the waits for a maintenance window and for the soak period.")
                     .baseUnit("seconds")
                     .tags(tags)
                     .register(registry));
-            track(Gauge.builder("ensembled.members.down", down::get)
+            track(Gauge.builder("ensembled.members.down", downCount::get)
                     .description("Members that are not healthy, without those that are expected to start or restart.")
                     .tags(tags)
                     .register(registry));
         }
 
         /** Records when the current spec began to roll out; empty once the rollout is done. */
-        synchronized void setAcceptedAt(Optional<Instant> at) {
-            acceptedAt = at;
+        synchronized void setAcceptedAt(Optional<Instant> startTime) {
+            acceptedAt = startTime;
             scheduledWaitAtAcceptance = scheduledWait();
         }
 
-        private synchronized double age() {
+        private synchronized double ageSeconds() {
             return acceptedAt
-                    .map(since -> Duration.between(since, clock.instant()).toMillis() / MILLIS)
+                    .map(since -> Duration.between(since, clock.instant()).toMillis() / MILLIS_PER_SECOND)
                     .orElse(0.0);
         }
 
-        private synchronized double active() {
-            return Math.max(0, age() - (scheduledWait() - scheduledWaitAtAcceptance));
+        private synchronized double activeSeconds() {
+            return Math.max(0, ageSeconds() - (scheduledWait() - scheduledWaitAtAcceptance));
         }
 
         /** Seconds spent waiting for a maintenance window or a soak period. */
@@ -137,11 +137,11 @@ public final class RolloutMetrics implements ProgressListener {
                         .baseUnit("seconds")
                         .tags(labels)
                         .register(registry));
-                track(Gauge.builder("ensembled.gate", time, each -> each.isClosed() ? 1 : 0)
+                track(Gauge.builder("ensembled.gate", time, gateTime -> gateTime.isClosed() ? 1 : 0)
                         .description("1 while the gate holds the ensemble, else 0.")
                         .tags(labels)
                         .register(registry));
-                track(Gauge.builder("ensembled.gate.stalled", time, each -> each.isStalled() ? 1 : 0)
+                track(Gauge.builder("ensembled.gate.stalled", time, gateTime -> gateTime.isStalled() ? 1 : 0)
                         .description("1 while the gate blocks the ensemble until someone acts, else 0.")
                         .tags(labels)
                         .register(registry));
@@ -168,7 +168,7 @@ public final class RolloutMetrics implements ProgressListener {
         }
     }
 
-    private Meters of(Subject subject) {
+    private Meters metersFor(Subject subject) {
         return ensembles.computeIfAbsent(subject.ensemble(), Meters::new);
     }
 
@@ -178,18 +178,18 @@ public final class RolloutMetrics implements ProgressListener {
     }
 
     @Override
-    public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
-        of(subject).setAcceptedAt(Optional.of(clock.instant()));
+    public void rolloutBegan(Subject subject, Instant startTime, boolean foundInProgress) {
+        metersFor(subject).setAcceptedAt(Optional.of(clock.instant()));
     }
 
     @Override
     public void rolloutRetargeted(Subject subject) {
-        of(subject).setAcceptedAt(Optional.of(clock.instant()));
+        metersFor(subject).setAcceptedAt(Optional.of(clock.instant()));
     }
 
     @Override
     public void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
-        Meters ensemble = of(subject);
+        Meters ensemble = metersFor(subject);
         ensemble.counter(
                         "ensembled.steps",
                         "Steps that were tried; the same outcome in a row counts once, unless the step was taken.",
@@ -199,7 +199,7 @@ public final class RolloutMetrics implements ProgressListener {
                         attempt.outcome().word())
                 .increment();
         if (attempt.outcome().isApplied()) {
-            drifted(attempt.step().objects()).forEach(kind -> ensemble.counter(
+            driftedKinds(attempt.step().objects()).forEach(kind -> ensemble.counter(
                             "ensembled.drift.repairs",
                             "Objects that were restored after another manager had changed them.",
                             "kind",
@@ -208,7 +208,7 @@ public final class RolloutMetrics implements ProgressListener {
         }
     }
 
-    private static List<String> drifted(List<ObjectState> objects) {
+    private static List<String> driftedKinds(List<ObjectState> objects) {
         return objects.stream()
                 .filter(object -> object.state() == ObjectState.State.DRIFTED)
                 .map(ObjectState::kind)
@@ -216,31 +216,32 @@ public final class RolloutMetrics implements ProgressListener {
     }
 
     @Override
-    public void restartReached(Subject subject, int member, RestartPhase phase, Duration took) {
-        phases.get(phase).record(took);
+    public void restartReached(Subject subject, int member, RestartPhase phase, Duration duration) {
+        phases.get(phase).record(duration);
     }
 
     @Override
-    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
-        before.filter(other -> other.gate() != gate.gate())
-                .ifPresent(other -> of(subject).gate(other.gate()).open());
-        of(subject).gate(gate.gate()).close(gate.stalled());
+    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> previousGate) {
+        previousGate
+                .filter(previous -> previous.gate() != gate.gate())
+                .ifPresent(previous -> metersFor(subject).gate(previous.gate()).open());
+        metersFor(subject).gate(gate.gate()).close(gate.stalled());
     }
 
     @Override
     public void gateOpened(Subject subject, ClosedGate gate, Duration closedFor) {
-        of(subject).gate(gate.gate()).open();
+        metersFor(subject).gate(gate.gate()).open();
     }
 
     @Override
     public void rolloutDone(Subject subject, RolloutSummary summary) {
-        of(subject).rollouts.record(summary.took());
-        of(subject).setAcceptedAt(Optional.empty());
+        metersFor(subject).rollouts.record(summary.took());
+        metersFor(subject).setAcceptedAt(Optional.empty());
     }
 
     @Override
     public void membersDown(Subject subject, int members) {
-        of(subject).down.set(members);
+        metersFor(subject).downCount.set(members);
     }
 
     @Override

@@ -25,23 +25,23 @@ record Format(Receiver.Type type, String installation) {
 
     Body of(Notification notification) {
         return switch (type) {
-            case SLACK -> new Body(APPLICATION_JSON, json(Map.of("text", slack(notification))));
-            case WEBHOOK -> new Body(APPLICATION_JSON, json(data(notification)));
+            case SLACK -> new Body(APPLICATION_JSON, toJson(Map.of("text", toSlackText(notification))));
+            case WEBHOOK -> new Body(APPLICATION_JSON, toJson(data(notification)));
             case CLOUDEVENTS ->
                 new Body(
                         JsonFormat.CONTENT_TYPE,
-                        new String(new JsonFormat().serialize(event(notification)), StandardCharsets.UTF_8));
+                        new String(new JsonFormat().serialize(toCloudEvent(notification)), StandardCharsets.UTF_8));
         };
     }
 
-    /** Matches Mattermost's syntax for mentions and for links with a custom label. To Slack, both are plain text. */
+    /** Matches Mattermost's syntax for mentions and for links with a custom label. Slack treats both as plain text. */
     private static final Pattern MATTERMOST = Pattern.compile("(?<![\\p{L}\\p{N}])@|](?=\\()");
 
     /**
      * Escapes the three characters that Slack interprets, and breaks Mattermost's syntax with a zero-width space, so
      * that no text can mention a channel or disguise a link.
      */
-    private static String slack(Notification notification) {
+    private static String toSlackText(Notification notification) {
         String text = "[" + notification.severity() + "] " + notification.ensemble() + ": " + notification.text()
                 + notification
                         .commit()
@@ -58,18 +58,18 @@ record Format(Receiver.Type type, String installation) {
         return data;
     }
 
-    private CloudEvent event(Notification notification) {
+    private CloudEvent toCloudEvent(Notification notification) {
         return CloudEventBuilder.v1()
                 .withId(notification.id().toString())
                 .withType("dev.ensembled." + notification.type())
                 .withSource(URI.create("/ensembled/" + installation))
                 .withSubject(notification.ensemble().toString())
                 .withTime(notification.time().atOffset(ZoneOffset.UTC))
-                .withData(APPLICATION_JSON, json(data(notification)).getBytes(StandardCharsets.UTF_8))
+                .withData(APPLICATION_JSON, toJson(data(notification)).getBytes(StandardCharsets.UTF_8))
                 .build();
     }
 
-    private static String json(Map<String, Object> content) {
+    private static String toJson(Map<String, Object> content) {
         try {
             return JSON.writeValueAsString(content);
         } catch (JsonProcessingException e) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A change of an ensemble, as it is sent to receivers.
+ * A notification about a change in an ensemble.
  *
  * @param id stays the same across retries, so that a receiver can detect duplicates
  * @param type the kind of change; docs/notifications.md lists the types

@@ -48,7 +48,7 @@ public final class Notifier implements AutoCloseable {
 
     /** Returns the number of pending notifications, by receiver name. */
     public Map<String, Integer> waiting() {
-        return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::waiting));
+        return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::pendingCount));
     }
 
     /** Returns the number of dropped notifications, by receiver name. */

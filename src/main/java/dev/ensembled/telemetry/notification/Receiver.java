@@ -32,7 +32,7 @@ public record Receiver(String name, Type type, Path credentials, Severity severi
         ensembles = List.copyOf(ensembles);
     }
 
-    boolean wants(Notification notification) {
+    boolean accepts(Notification notification) {
         return notification.severity().compareTo(severity) >= 0
                 && (ensembles.isEmpty()
                         || ensembles.stream().anyMatch(pattern -> matches(pattern, notification.ensemble())));

@@ -24,8 +24,8 @@ final class ReceiverQueue implements AutoCloseable {
     private final ExponentialBackoff backoff;
     private final Duration maxAge;
     private final Clock clock;
-    private final BlockingQueue<Notification> waiting = new ArrayBlockingQueue<>(CAPACITY);
-    private final AtomicLong dropped = new AtomicLong();
+    private final BlockingQueue<Notification> queue = new ArrayBlockingQueue<>(CAPACITY);
+    private final AtomicLong droppedCount = new AtomicLong();
     private final Thread thread;
     private volatile boolean delivering;
     private boolean failing;
@@ -48,11 +48,11 @@ final class ReceiverQueue implements AutoCloseable {
 
     /** Queues a notification that passes the receiver's filter. Never blocks: a full queue drops its oldest entry. */
     void add(Notification notification) {
-        if (receiver.wants(notification)) {
-            while (!waiting.offer(notification)) {
-                Notification first = waiting.poll();
-                if (first != null) {
-                    drop("notification dropped, since too many wait", first).warn(LOG);
+        if (receiver.accepts(notification)) {
+            while (!queue.offer(notification)) {
+                Notification oldest = queue.poll();
+                if (oldest != null) {
+                    drop("notification dropped, since too many wait", oldest).warn(LOG);
                 }
             }
         }
@@ -63,18 +63,18 @@ final class ReceiverQueue implements AutoCloseable {
     }
 
     /** The number of pending notifications, including the one in flight. */
-    int waiting() {
-        return waiting.size() + (delivering ? 1 : 0);
+    int pendingCount() {
+        return queue.size() + (delivering ? 1 : 0);
     }
 
     long dropped() {
-        return dropped.get();
+        return droppedCount.get();
     }
 
     private void run() {
         try {
             while (true) {
-                Notification next = waiting.take();
+                Notification next = queue.take();
                 delivering = true;
                 try {
                     deliver(next);
@@ -114,10 +114,10 @@ final class ReceiverQueue implements AutoCloseable {
                         .warn(LOG);
             }
             // Retry-After also applies to the next notification
-            Duration wait = tooOld ? Duration.ZERO : backoff.after(failures);
+            Duration delay = tooOld ? Duration.ZERO : backoff.after(failures);
             Thread.sleep(result.retryAfter()
-                    .filter(longer -> longer.compareTo(wait) > 0)
-                    .orElse(wait)
+                    .filter(retryAfter -> retryAfter.compareTo(delay) > 0)
+                    .orElse(delay)
                     .toMillis());
             if (tooOld) {
                 return;
@@ -147,7 +147,7 @@ final class ReceiverQueue implements AutoCloseable {
 
     /** Counts a dropped notification, and returns its log entry. */
     private LogEntry drop(String message, Notification notification) {
-        dropped.incrementAndGet();
+        droppedCount.incrementAndGet();
         return LogEntry.of(message)
                 .with(LogKey.RECEIVER, receiver.name())
                 .with(LogKey.ENSEMBLE, notification.ensemble())

@@ -35,8 +35,9 @@ public final class ReceiversFile {
     /**
      * Returns the receivers, in the order of the file.
      *
-     * @param file the mounted file; empty if the settings name none
-     * @throws IllegalArgumentException if the file cannot be read or is invalid; the message says where, and what is expected
+     * @param file the mounted file; empty if none is configured
+     * @throws IllegalArgumentException if the file cannot be read or is invalid; the message says where, and what is
+     *     expected
      */
     public static List<Receiver> of(Optional<Path> file) {
         return file.filter(path -> !path.toString().isBlank())
@@ -48,7 +49,7 @@ public final class ReceiversFile {
         Set<String> names = new HashSet<>();
         return file.entries().stream()
                 .map(entry -> {
-                    Receiver receiver = receiver(entry);
+                    Receiver receiver = parseReceiver(entry);
                     if (!names.add(receiver.name())) {
                         throw entry.invalid(
                                 "name",
@@ -59,7 +60,7 @@ public final class ReceiversFile {
                 .toList();
     }
 
-    private static Receiver receiver(ListEntry entry) {
+    private static Receiver parseReceiver(ListEntry entry) {
         entry.requireKnown(FIELDS);
         String name = entry.name();
         List<String> ensembles = List.copyOf(entry.texts("ensembles"));
@@ -73,14 +74,14 @@ public final class ReceiversFile {
         }
         return new Receiver(
                 name,
-                oneOf(entry, "type", Receiver.Type.values(), null),
+                parseEnum(entry, "type", Receiver.Type.values(), null),
                 entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(name)),
-                oneOf(entry, "severity", Severity.values(), Severity.INFO),
+                parseEnum(entry, "severity", Severity.values(), Severity.INFO),
                 ensembles);
     }
 
     /** Parses a field as an enum constant. The field is required if {@code fallback} is null. */
-    private static <E extends Enum<E>> E oneOf(ListEntry entry, String field, E[] values, E fallback) {
+    private static <E extends Enum<E>> E parseEnum(ListEntry entry, String field, E[] values, E fallback) {
         String text = entry.text(field).orElse(fallback == null ? "" : lowerCase(fallback));
         return Arrays.stream(values)
                 .filter(value -> lowerCase(value).equals(text))

@@ -32,7 +32,7 @@ public final class RolloutNotifications implements ProgressListener {
     }
 
     @Override
-    public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
+    public void rolloutBegan(Subject subject, Instant startTime, boolean foundInProgress) {
         if (!foundInProgress) {
             send(subject, Severity.INFO, "rollout.began", "rollout began", Map.of());
         }
@@ -109,8 +109,8 @@ public final class RolloutNotifications implements ProgressListener {
         sendRecovery(subject, "ensemble.healthy", "healthy again", degradedFor);
     }
 
-    private void sendRecovery(Subject subject, String type, String text, Duration lasted) {
-        send(subject, Severity.INFO, type, text + " after " + seconds(lasted), Map.of("seconds", lasted.toSeconds()));
+    private void sendRecovery(Subject subject, String type, String text, Duration elapsed) {
+        send(subject, Severity.INFO, type, text + " after " + seconds(elapsed), Map.of("seconds", elapsed.toSeconds()));
     }
 
     @Override
@@ -129,13 +129,13 @@ public final class RolloutNotifications implements ProgressListener {
     }
 
     @Override
-    public void findingCleared(Subject subject, VitalSign sign, Duration lasted) {
+    public void findingCleared(Subject subject, VitalSign sign, Duration elapsed) {
         send(
                 subject,
                 Severity.INFO,
                 "finding.cleared",
-                sign.condition() + " cleared after " + seconds(lasted),
-                Map.of("condition", sign.condition(), "seconds", lasted.toSeconds()));
+                sign.condition() + " cleared after " + seconds(elapsed),
+                Map.of("condition", sign.condition(), "seconds", elapsed.toSeconds()));
     }
 
     @Override

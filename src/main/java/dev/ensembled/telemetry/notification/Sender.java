@@ -31,11 +31,12 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Makes one attempt to send a notification to one receiver. The URL and key files are read for each request, so that
- * they can be rotated. Redirects are not followed, and the response body is ignored. Used by one thread.
+ * they can be rotated. Redirects are not followed, and the response body is ignored. Not thread-safe.
  */
 final class Sender {
     /**
-     * A shorter key could be brute-forced from one recorded request. A shorter path, such as /alerts, is not a secret.
+     * The minimum length of a secret. A shorter HMAC key could be brute-forced from one recorded request, and a shorter
+     * URL path, such as /alerts, is not treated as a secret.
      */
     private static final int MIN_SECRET_LENGTH = 16;
 
@@ -86,19 +87,19 @@ final class Sender {
     Result send(Notification notification) throws InterruptedException {
         try {
             HttpAccess access = clients.current();
-            URI url = url();
+            URI url = readUrl();
             if (retiredUrl.filter(url::equals).isPresent()) {
                 return new Result(
                         Outcome.REFUSED,
                         "it answered with status 410 before, so that nothing is sent until the file url has another address",
                         Optional.empty());
             }
-            HttpRequest.Builder request = request(url, format.of(notification));
+            HttpRequest.Builder request = buildRequest(url, format.of(notification));
             access.authorize(request);
             CompletableFuture<HttpResponse<InputStream>> response =
                     access.client().sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream());
             try {
-                return result(url, response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+                return toResult(url, response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
             } finally {
                 response.cancel(true);
             }
@@ -112,25 +113,25 @@ final class Sender {
         }
     }
 
-    private Result result(URI url, HttpResponse<InputStream> response) throws IOException {
+    private Result toResult(URI url, HttpResponse<InputStream> response) throws IOException {
         // The body is not needed, and may be unbounded
         response.body().close();
         int status = response.statusCode();
         if (status / 100 == 2) {
             return new Result(Outcome.DELIVERED, "", Optional.empty());
         }
-        // The CloudEvents specification forbids further requests after a 410. Slack answers 410 for an archived
+        // The CloudEvents specification forbids further requests after a 410. Slack returns 410 for an archived
         // channel, which may be unarchived.
         boolean retired = status == GONE && receiver.type() == Receiver.Type.CLOUDEVENTS;
         retiredUrl = retired ? Optional.of(url) : Optional.empty();
         return new Result(
                 retired || PERMANENT_FAILURES.contains(status) ? Outcome.REFUSED : Outcome.FAILED,
                 "it answered with status " + status,
-                response.headers().firstValue("Retry-After").flatMap(Sender::retryDelay));
+                response.headers().firstValue("Retry-After").flatMap(Sender::parseRetryAfter));
     }
 
     /** Parses both forms that RFC 9110 allows: a number of seconds, and a date. */
-    private static Optional<Duration> retryDelay(String text) {
+    private static Optional<Duration> parseRetryAfter(String text) {
         try {
             Duration retryDelay = text.matches("\\d{1,9}")
                     ? Duration.ofSeconds(Long.parseLong(text))
@@ -141,7 +142,7 @@ final class Sender {
         }
     }
 
-    private HttpRequest.Builder request(URI url, Format.Body body) throws ExplainedException {
+    private HttpRequest.Builder buildRequest(URI url, Format.Body body) throws ExplainedException {
         byte[] content = body.text().getBytes(StandardCharsets.UTF_8);
         HttpRequest.Builder request = HttpRequest.newBuilder(url)
                 .timeout(timeout)
@@ -149,15 +150,15 @@ final class Sender {
                 .header("User-Agent", "ensembled")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(content));
         if (receiver.type() == Receiver.Type.WEBHOOK) {
-            request.header("X-Signature", "sha256=" + HexFormat.of().formatHex(hmac(key(), content)));
+            request.header("X-Signature", "sha256=" + HexFormat.of().formatHex(hmac(readKey(), content)));
         }
         return request;
     }
 
-    private URI url() throws ExplainedException {
+    private URI readUrl() throws ExplainedException {
         MountedFile file =
                 new MountedFile("notification URL", receiver.credentials().resolve("url"));
-        String text = file.text().orElseThrow(() -> absent(file));
+        String text = file.text().orElseThrow(() -> missingFileError(file));
         try {
             URI url = new URI(text);
             if (url.getHost() == null || url.getUserInfo() != null || !isAllowed(url.getScheme())) {
@@ -179,9 +180,9 @@ final class Sender {
         return "https".equals(scheme) || ("http".equals(scheme) && receiver.type() != Receiver.Type.SLACK);
     }
 
-    private byte[] key() throws ExplainedException {
+    private byte[] readKey() throws ExplainedException {
         MountedFile file = new MountedFile("HMAC key", receiver.credentials().resolve("hmac-key"));
-        String text = file.text().orElseThrow(() -> absent(file));
+        String text = file.text().orElseThrow(() -> missingFileError(file));
         if (text.length() < MIN_SECRET_LENGTH) {
             throw file.failed(
                     "has less than " + MIN_SECRET_LENGTH + " characters", "Generate a longer random key.", null);
@@ -190,7 +191,7 @@ final class Sender {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static ExplainedException absent(MountedFile file) {
+    private static ExplainedException missingFileError(MountedFile file) {
         return file.failed("does not exist", "Mount it from a Secret; it is read again for each request.", null);
     }
 

@@ -18,17 +18,17 @@ import java.util.Optional;
 public record ClosedGate(Gate gate, boolean stalled, String reason, Instant since) {
 
     /**
-     * Returns the gate that the outcome of the cycle's step names, or else the gate of its decision; empty if none is
+     * Returns the gate that blocked the cycle's step, or else the gate that blocked its decision; empty if no gate is
      * closed.
      */
     static Optional<ClosedGate> of(ReconcileCycle.Result result, Instant now) {
-        Optional<Found> found = result.outcome()
-                .flatMap(outcome -> outcome.accept(OF_OUTCOME))
+        Optional<Found> blockingGate = result.outcome()
+                .flatMap(outcome -> outcome.accept(GATE_FROM_OUTCOME))
                 .or(() -> result.decision()
                         .closedGate()
                         .map(gate -> new Found(gate, result.decision().reason())));
         boolean stalled = result.decision().isStalled() || isStalledForOtherReason(result.status());
-        return found.map(closed -> new ClosedGate(closed.gate(), stalled, closed.reason(), now));
+        return blockingGate.map(value -> new ClosedGate(value.gate(), stalled, value.reason(), now));
     }
 
     /**
@@ -49,7 +49,7 @@ public record ClosedGate(Gate gate, boolean stalled, String reason, Instant sinc
 
     private record Found(Gate gate, String reason) {}
 
-    private static final Outcome.Visitor<Optional<Found>> OF_OUTCOME = new Outcome.Visitor<>() {
+    private static final Outcome.Visitor<Optional<Found>> GATE_FROM_OUTCOME = new Outcome.Visitor<>() {
         @Override
         public Optional<Found> visit(Outcome.Applied outcome) {
             return Optional.empty();

@@ -12,44 +12,44 @@ import java.util.function.IntPredicate;
 
 /**
  * Tracks which members of one ensemble are down, based only on observations and regardless of closed gates. A member
- * that is starting, joining or restarting on purpose counts as down only after its progress deadline. Used by one
- * thread at a time.
+ * that is starting, joining or undergoing a planned restart counts as down only after its progress deadline. Not
+ * thread-safe.
  */
 final class DownMembers {
     /** The unhealthy members, each with the time from which it counts as down. */
-    private Map<Integer, Instant> unhealthy = Map.of();
+    private Map<Integer, Instant> deadlines = Map.of();
 
     /**
      * Records a result, and returns the ids of the members that are down.
      *
-     * @param restarting tests whether a step restarted a member that has not been ready since
+     * @param isRestarting tests whether a member was restarted by a step and is not ready yet
      */
-    List<Integer> update(ReconcileCycle.Result result, IntPredicate restarting, Instant now) {
+    List<Integer> update(ReconcileCycle.Result result, IntPredicate isRestarting, Instant now) {
         EnsembleStatus status = result.status();
         Instant deadline = now.plus(result.ensemble().spec().rollout().progressDeadline());
-        Map<Integer, Instant> next = new TreeMap<>();
+        Map<Integer, Instant> newDeadlines = new TreeMap<>();
         for (Member member : result.observed().members()) {
             int id = member.id();
             if (member.isHealthy() || !status.wasBootstrapped() || status.isTrue(EnsembleStatus.STOPPED)) {
                 continue;
             }
-            if (unhealthy.containsKey(id)) {
-                next.put(id, unhealthy.get(id));
+            if (deadlines.containsKey(id)) {
+                newDeadlines.put(id, deadlines.get(id));
             } else if (isCommitted(status, id)) {
-                next.put(id, restarting.test(id) || status.sanityTested() == null ? deadline : now);
+                newDeadlines.put(id, isRestarting.test(id) || status.sanityTested() == null ? deadline : now);
             } else if (isJoining(result, member)) {
-                next.put(id, deadline);
+                newDeadlines.put(id, deadline);
             }
         }
-        unhealthy = next;
-        return unhealthy.keySet().stream()
-                .filter(id -> !now.isBefore(unhealthy.get(id)))
+        deadlines = newDeadlines;
+        return deadlines.keySet().stream()
+                .filter(id -> !now.isBefore(deadlines.get(id)))
                 .toList();
     }
 
-    /** Whether no member is unhealthy, counting planned restarts too. */
-    boolean allAreBack() {
-        return unhealthy.isEmpty();
+    /** Whether all members are healthy. A member in a planned restart counts as unhealthy. */
+    boolean isAllHealthy() {
+        return deadlines.isEmpty();
     }
 
     static boolean isCommitted(EnsembleStatus status, int member) {

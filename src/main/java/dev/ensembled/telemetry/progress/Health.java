@@ -22,62 +22,69 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the problems of one ensemble: it is degraded, it is stalled, its change is rejected, its cycles fail, or a
- * vital sign has a finding. Each problem and its recovery are reported independently, so that no problem hides another.
- * Used by one thread at a time.
+ * Tracks the problems of one ensemble: it is degraded, it is stalled, its change is rejected, its cycles are failing,
+ * or a vital sign has a finding. Each problem and its recovery are reported independently, so that no problem hides
+ * another. Not thread-safe.
  */
 final class Health {
-    /** Longer than an election, and longer than a crashed server needs to return on a cluster with spare capacity. */
+    /**
+     * This is longer than a leader election, and longer than a crashed server takes to come back on a cluster with
+     * spare capacity.
+     */
     private static final Duration DEGRADED_AFTER = Duration.ofSeconds(30);
 
-    /** Longer than a restart of the API server. */
+    /** This is longer than an API server restart. */
     private static final Duration FAILING_AFTER = Duration.ofMinutes(1);
 
-    private final Consumer<Consumer<ProgressListener>> changes;
+    private final Consumer<Consumer<ProgressListener>> publisher;
     private final DownMembers members = new DownMembers();
-    private final Trouble degraded = new Trouble(DEGRADED_AFTER);
-    private final Trouble stalled = new Trouble(Duration.ZERO);
-    private final Trouble rejected = new Trouble(Duration.ZERO);
-    private final Trouble failing = new Trouble(FAILING_AFTER);
+    private final Trouble degradationTracker = new Trouble(DEGRADED_AFTER);
+    private final Trouble stallTracker = new Trouble(Duration.ZERO);
+    private final Trouble rejectionTracker = new Trouble(Duration.ZERO);
+    private final Trouble failureTracker = new Trouble(FAILING_AFTER);
 
     /** Has entries only for signs that have had a finding, since most ensembles never have one. */
-    private final Map<VitalSign, Trouble> signs = new EnumMap<>(VitalSign.class);
+    private final Map<VitalSign, Trouble> findingTrackers = new EnumMap<>(VitalSign.class);
 
-    private Optional<Gate> stalledAt = Optional.empty();
-    private int down;
+    private Optional<Gate> stalledGate = Optional.empty();
+    private int downCount;
 
-    Health(Consumer<Consumer<ProgressListener>> changes) {
-        this.changes = changes;
+    Health(Consumer<Consumer<ProgressListener>> publisher) {
+        this.publisher = publisher;
     }
 
     /** Restores the problems that the previous process left in the stored status. */
-    void inherit(EnsembleStatus stored, Instant now) {
-        Optional<RolloutStatus> rollout = Optional.ofNullable(stored.rollout());
+    void restore(EnsembleStatus storedStatus, Instant now) {
+        Optional<RolloutStatus> rollout = Optional.ofNullable(storedStatus.rollout());
         Optional<Gate> gate = rollout.map(RolloutStatus::gate).flatMap(Gate::named);
-        boolean rejectedByApi = gate.equals(Optional.of(Gate.REFUSED_BY_API)) && !stored.isTrue("Stalled");
+        boolean rejectedByApi = gate.equals(Optional.of(Gate.REFUSED_BY_API)) && !storedStatus.isTrue("Stalled");
         if (rejectedByApi || gate.equals(Optional.of(Gate.CYCLE_FAILED))) {
-            failing.inherit(time(rollout.get().since(), now), now);
-        } else if (gate.isPresent() && ClosedGate.isStalledForOtherReason(stored)) {
-            stalledAt = gate;
-            stalled.inherit(now, now);
+            failureTracker.restore(parseTime(rollout.get().since(), now), now);
+        } else if (gate.isPresent() && ClosedGate.isStalledForOtherReason(storedStatus)) {
+            stalledGate = gate;
+            stallTracker.restore(now, now);
         }
-        rejection(stored).ifPresent(condition -> rejected.inherit(time(condition.lastTransitionTime(), now), now));
-        unavailable(stored).ifPresent(condition -> degraded.inherit(time(condition.lastTransitionTime(), now), now));
+        findRejection(storedStatus)
+                .ifPresent(condition -> rejectionTracker.restore(parseTime(condition.lastTransitionTime(), now), now));
+        findOutage(storedStatus)
+                .ifPresent(
+                        condition -> degradationTracker.restore(parseTime(condition.lastTransitionTime(), now), now));
         for (VitalSign sign : VitalSign.values()) {
-            ReportedFinding.of(sign, stored)
-                    .ifPresent(finding -> trouble(sign).inherit(time(finding.since(), now), now));
+            ReportedFinding.of(sign, storedStatus)
+                    .ifPresent(finding -> trackerFor(sign).restore(parseTime(finding.since(), now), now));
         }
-        stored.members().stream()
-                .filter(member -> stored.sanityTested() != null && DownMembers.isCommitted(stored, member.id()))
+        storedStatus.members().stream()
+                .filter(member ->
+                        storedStatus.sanityTested() != null && DownMembers.isCommitted(storedStatus, member.id()))
                 .filter(member -> !Boolean.TRUE.equals(member.ready()) || "unknown".equals(member.role()))
-                .forEach(member -> degraded.inherit(time(member.since(), now), now));
+                .forEach(member -> degradationTracker.restore(parseTime(member.since(), now), now));
     }
 
     /**
      * Parses a time from the stored status, which users can edit. Falls back to now if the time is invalid or in the
      * future.
      */
-    private static Instant time(String text, Instant now) {
+    private static Instant parseTime(String text, Instant now) {
         try {
             return Optional.ofNullable(text)
                     .map(Instant::parse)
@@ -89,80 +96,84 @@ final class Health {
     }
 
     void specChanged() {
-        List.of(degraded, stalled, rejected, failing).forEach(Trouble::specChanged);
-        signs.values().forEach(Trouble::specChanged);
+        List.of(degradationTracker, stallTracker, rejectionTracker, failureTracker)
+                .forEach(Trouble::specChanged);
+        findingTrackers.values().forEach(Trouble::specChanged);
     }
 
     /** Reports when cycles have been failing for a while, and when they recover. */
     void reportCycle(Subject subject, Optional<String> failure, Instant now) {
-        if (failing.shouldReport(failure.isPresent() ? Set.of("failure") : Set.of(), now)) {
-            changes.accept(listener -> listener.cyclesFail(subject, failure.orElseThrow()));
+        if (failureTracker.shouldReport(failure.isPresent() ? Set.of("failure") : Set.of(), now)) {
+            publisher.accept(listener -> listener.cyclesFail(subject, failure.orElseThrow()));
         }
-        failing.checkRecovery(failure.isEmpty(), now)
-                .ifPresent(took -> changes.accept(listener -> listener.cyclesSucceed(subject, took)));
+        failureTracker
+                .checkRecovery(failure.isEmpty(), now)
+                .ifPresent(duration -> publisher.accept(listener -> listener.cyclesSucceed(subject, duration)));
     }
 
     /**
      * Reports degradation and findings, and returns whether the ensemble is healthy.
      *
-     * @param unexplained the closed gate, if no rollout explains it
+     * @param unexpectedGate the closed gate, if no rollout explains it
      */
     boolean reportDegradation(
             Subject subject,
             ReconcileCycle.Result result,
-            IntPredicate restarting,
-            Optional<ClosedGate> unexplained,
+            IntPredicate isRestarting,
+            Optional<ClosedGate> unexpectedGate,
             Instant now) {
-        List<Integer> ids = members.update(result, restarting, now);
-        if (ids.size() != down) {
-            down = ids.size();
-            changes.accept(listener -> listener.membersDown(subject, ids.size()));
+        List<Integer> downIds = members.update(result, isRestarting, now);
+        if (downIds.size() != downCount) {
+            downCount = downIds.size();
+            publisher.accept(listener -> listener.membersDown(subject, downIds.size()));
         }
         Map<String, String> causes = new LinkedHashMap<>();
-        unavailable(result.status()).ifPresent(condition -> causes.put("leader", condition.message()));
-        ids.forEach(id -> causes.put("member " + id, describe(result, id)));
-        // Even if all members serve, they may disagree about the leader or the membership, or commit no writes
-        unexplained
-                .filter(gate -> members.allAreBack() && isAboutServers(gate.gate()))
+        findOutage(result.status()).ifPresent(condition -> causes.put("leader", condition.message()));
+        downIds.forEach(id -> causes.put("member " + id, describeUnhealthyMember(result, id)));
+        // Even if all members are serving, they may disagree about the leader or the membership, or commit no writes
+        unexpectedGate
+                .filter(gate -> members.isAllHealthy() && indicatesServerProblem(gate.gate()))
                 .ifPresent(gate -> causes.put("gate", gate.gate() + ": " + gate.reason()));
-        if (degraded.shouldReport(causes.keySet(), now)) {
-            changes.accept(listener -> listener.degraded(subject, String.join("; ", causes.values())));
+        if (degradationTracker.shouldReport(causes.keySet(), now)) {
+            publisher.accept(listener -> listener.degraded(subject, String.join("; ", causes.values())));
         }
-        boolean healthy = causes.isEmpty() && members.allAreBack();
+        boolean healthy = causes.isEmpty() && members.isAllHealthy();
         // Stopping an ensemble repairs nothing, so recovery is reported only when the servers are back.
-        boolean serves = healthy && !result.status().expectsOutage();
-        degraded.checkRecovery(serves, now)
-                .ifPresent(took -> changes.accept(listener -> listener.healthyAgain(subject, took)));
-        reportFindings(subject, result.status(), serves, now);
+        boolean isServing = healthy && !result.status().expectsOutage();
+        degradationTracker
+                .checkRecovery(isServing, now)
+                .ifPresent(duration -> publisher.accept(listener -> listener.healthyAgain(subject, duration)));
+        reportFindings(subject, result.status(), isServing, now);
         return healthy;
     }
 
-    /** A server that is down cannot be measured, so a finding counts as cleared only while all members serve. */
-    private void reportFindings(Subject subject, EnsembleStatus status, boolean allServe, Instant now) {
+    /** A server that is down cannot be measured, so a finding counts as cleared only while all members are serving. */
+    private void reportFindings(Subject subject, EnsembleStatus status, boolean allServing, Instant now) {
         for (VitalSign sign : VitalSign.values()) {
             Optional<ReportedFinding> finding = ReportedFinding.of(sign, status);
-            if (finding.isEmpty() && !signs.containsKey(sign)) {
+            if (finding.isEmpty() && !findingTrackers.containsKey(sign)) {
                 continue;
             }
-            Trouble trouble = trouble(sign);
+            Trouble trouble = trackerFor(sign);
             if (trouble.shouldReport(
-                    finding.map(found -> Set.of(found.reason())).orElse(Set.of()), now)) {
-                changes.accept(listener -> listener.findingRaised(subject, sign, finding.orElseThrow()));
+                    finding.map(current -> Set.of(current.reason())).orElse(Set.of()), now)) {
+                publisher.accept(listener -> listener.findingRaised(subject, sign, finding.orElseThrow()));
             }
-            trouble.checkRecovery(finding.isEmpty() && allServe, now)
-                    .ifPresent(lasted -> changes.accept(listener -> listener.findingCleared(subject, sign, lasted)));
+            trouble.checkRecovery(finding.isEmpty() && allServing, now)
+                    .ifPresent(
+                            elapsed -> publisher.accept(listener -> listener.findingCleared(subject, sign, elapsed)));
         }
     }
 
-    private Trouble trouble(VitalSign sign) {
-        return signs.computeIfAbsent(sign, first -> new Trouble(Duration.ZERO));
+    private Trouble trackerFor(VitalSign sign) {
+        return findingTrackers.computeIfAbsent(sign, key -> new Trouble(Duration.ZERO));
     }
 
-    private static boolean isAboutServers(Gate gate) {
+    private static boolean indicatesServerProblem(Gate gate) {
         return gate.waitsFor() == WaitsFor.SERVERS && gate != Gate.SETTLE;
     }
 
-    private static String describe(ReconcileCycle.Result result, int id) {
+    private static String describeUnhealthyMember(ReconcileCycle.Result result, int id) {
         return "member " + id + " is not healthy"
                 + result.status().members().stream()
                         .filter(member -> member.id() == id)
@@ -178,36 +189,37 @@ final class Health {
      *     restart
      */
     void reportObstacles(
-            Subject subject, EnsembleStatus status, Optional<ClosedGate> closed, boolean healthy, Instant now) {
-        Optional<Condition> rejection = rejection(status);
+            Subject subject, EnsembleStatus status, Optional<ClosedGate> closedGate, boolean healthy, Instant now) {
+        Optional<Condition> rejection = findRejection(status);
         Set<String> rejections = rejection
                 .map(condition -> Set.of(condition.reason() + " " + status.observedGeneration()))
                 .orElse(Set.of());
-        if (rejected.shouldReport(rejections, now)) {
-            changes.accept(listener ->
+        if (rejectionTracker.shouldReport(rejections, now)) {
+            publisher.accept(listener ->
                     listener.changeRejected(subject, rejection.orElseThrow().message()));
         }
-        rejected.checkRecovery(rejection.isEmpty(), now)
-                .ifPresent(took -> changes.accept(listener -> listener.rejectionEnded(subject, took)));
+        rejectionTracker
+                .checkRecovery(rejection.isEmpty(), now)
+                .ifPresent(duration -> publisher.accept(listener -> listener.rejectionEnded(subject, duration)));
 
-        Optional<ClosedGate> stall = closed.filter(gate -> ClosedGate.isStalledForOtherReason(status));
-        if (stalled.shouldReport(
+        Optional<ClosedGate> stall = closedGate.filter(gate -> ClosedGate.isStalledForOtherReason(status));
+        if (stallTracker.shouldReport(
                 stall.map(gate -> Set.of(gate.gate().toString())).orElse(Set.of()), now)) {
-            stalledAt = stall.map(ClosedGate::gate);
-            changes.accept(listener -> listener.stalled(subject, stall.orElseThrow()));
+            stalledGate = stall.map(ClosedGate::gate);
+            publisher.accept(listener -> listener.stalled(subject, stall.orElseThrow()));
         }
-        if (stalled.checkRecovery(stall.isEmpty() && healthy, now).isPresent()) {
-            Gate gate = stalledAt.orElseThrow();
-            changes.accept(listener -> listener.resumed(subject, gate));
+        if (stallTracker.checkRecovery(stall.isEmpty() && healthy, now).isPresent()) {
+            Gate gate = stalledGate.orElseThrow();
+            publisher.accept(listener -> listener.resumed(subject, gate));
         }
     }
 
-    private static Optional<Condition> rejection(EnsembleStatus status) {
+    private static Optional<Condition> findRejection(EnsembleStatus status) {
         return status.condition("ChangeRejected")
                 .filter(condition -> condition.status().equals("True"));
     }
 
-    private static Optional<Condition> unavailable(EnsembleStatus status) {
+    private static Optional<Condition> findOutage(EnsembleStatus status) {
         return status.condition("Available")
                 .filter(condition ->
                         condition.status().equals("False") && status.wasBootstrapped() && !status.expectsOutage());

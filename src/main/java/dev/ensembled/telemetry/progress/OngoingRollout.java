@@ -5,38 +5,38 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** A rollout in progress. Used by one thread at a time. */
+/** A rollout in progress. Not thread-safe. */
 final class OngoingRollout {
-    private final Instant began;
-    private boolean planned;
+    private final Instant startTime;
+    private boolean planReported;
     private int restarts;
     private int leaderChanges;
 
-    OngoingRollout(Instant began) {
-        this.began = began;
+    OngoingRollout(Instant startTime) {
+        this.startTime = startTime;
     }
 
-    void reportPlannedRestarts(Subject subject, EnsembleStatus status, Consumer<Consumer<ProgressListener>> changes) {
-        if (!planned && status.outdated() > 0) {
-            planned = true;
-            changes.accept(listener -> listener.restartsPlanned(subject, status.outdated()));
+    void reportPlannedRestarts(Subject subject, EnsembleStatus status, Consumer<Consumer<ProgressListener>> publisher) {
+        if (!planReported && status.outdated() > 0) {
+            planReported = true;
+            publisher.accept(listener -> listener.restartsPlanned(subject, status.outdated()));
         }
     }
 
-    void leaderChanged() {
+    void recordLeaderChange() {
         leaderChanges++;
     }
 
-    void restarted() {
+    void recordRestart() {
         restarts++;
     }
 
     /** Called when a new spec replaces the one that is being rolled out. */
     void retarget() {
-        planned = false;
+        planReported = false;
     }
 
     RolloutSummary summary(Instant now) {
-        return new RolloutSummary(Duration.between(began, now), restarts, leaderChanges);
+        return new RolloutSummary(Duration.between(startTime, now), restarts, leaderChanges);
     }
 }

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The last known progress of one ensemble, with which each new result is compared. Used by one thread at a time. */
+/** The last known progress of one ensemble, with which each new result is compared. Not thread-safe. */
 final class Progress {
     /** Gates that wait for the user or for the clock, rather than for a problem to be fixed. */
     private static final Set<Gate> DECISION_GATES = EnumSet.of(Gate.APPROVAL, Gate.PAUSED, Gate.WINDOW);
@@ -30,22 +30,22 @@ final class Progress {
     private static final Set<Gate> CHANGE_GATES = EnumSet.of(Gate.WINDOW, Gate.APPROVAL);
 
     private final EnsembleId id;
-    private final Consumer<Consumer<ProgressListener>> changes;
+    private final Consumer<Consumer<ProgressListener>> publisher;
     private final Health health;
     private final Map<Integer, Restart> restarts = new TreeMap<>();
-    private final Map<String, String> reported = new HashMap<>();
-    private Optional<ClosedGate> closed = Optional.empty();
+    private final Map<String, String> reportedReasons = new HashMap<>();
+    private Optional<ClosedGate> closedGate = Optional.empty();
     private Optional<OngoingRollout> rollout = Optional.empty();
     private Optional<AttemptKey> lastAttempt = Optional.empty();
-    private Optional<String> awaited = Optional.empty();
-    private boolean inherited;
+    private Optional<String> awaitedDecision = Optional.empty();
+    private boolean healthRestored;
     private Long generation;
     private Integer leader;
 
-    Progress(EnsembleId id, Consumer<Consumer<ProgressListener>> changes) {
+    Progress(EnsembleId id, Consumer<Consumer<ProgressListener>> publisher) {
         this.id = id;
-        this.changes = changes;
-        this.health = new Health(changes);
+        this.publisher = publisher;
+        this.health = new Health(publisher);
     }
 
     /** Identifies a step and its outcome, without the reason, whose text varies. */
@@ -55,9 +55,9 @@ final class Progress {
         Instant now = latest.ended();
         Subject subject = new Subject(
                 id, latest.result().map(result -> result.status().source()).map(EnsembleStatus.SourceStatus::commit));
-        if (!inherited && latest.result().isPresent()) {
-            inherited = true;
-            health.inherit(latest.result().get().observed().status(), now);
+        if (!healthRestored && latest.result().isPresent()) {
+            healthRestored = true;
+            health.restore(latest.result().get().observed().status(), now);
         }
         health.reportCycle(subject, latest.failure(), now);
         if (latest.failure().isEmpty()) {
@@ -72,22 +72,22 @@ final class Progress {
     }
 
     private boolean isRestarting(int member) {
-        return restarts.containsKey(member) && !restarts.get(member).has(RestartPhase.READY);
+        return restarts.containsKey(member) && !restarts.get(member).hasReached(RestartPhase.READY);
     }
 
     private void trackSuccessfulCycle(Subject subject, ReconcileCycle.Result result, Instant now) {
         beginOrRetarget(subject, result, now);
-        rollout.ifPresent(running -> running.reportPlannedRestarts(subject, result.status(), changes));
+        rollout.ifPresent(ongoingRollout -> ongoingRollout.reportPlannedRestarts(subject, result.status(), publisher));
         trackLeader(subject, result.status().leader());
         trackRestarts(subject, result, now);
         trackGate(subject, ClosedGate.of(result, now), now);
         result.attempt().ifPresent(attempt -> trackAttempt(subject, attempt, result));
-        Optional<ClosedGate> unexplained = closed.filter(gate -> rollout.isEmpty());
-        boolean healthy = health.reportDegradation(subject, result, this::isRestarting, unexplained, now);
-        health.reportObstacles(subject, result.status(), closed, healthy, now);
+        Optional<ClosedGate> unexpectedGate = closedGate.filter(gate -> rollout.isEmpty());
+        boolean healthy = health.reportDegradation(subject, result, this::isRestarting, unexpectedGate, now);
+        health.reportObstacles(subject, result.status(), closedGate, healthy, now);
         if (result.decision().isDone()) {
-            awaited = Optional.empty();
-            rollout.map(running -> running.summary(now))
+            awaitedDecision = Optional.empty();
+            rollout.map(ongoingRollout -> ongoingRollout.summary(now))
                     .ifPresent(summary -> publish(listener -> listener.rolloutDone(subject, summary)));
             rollout = Optional.empty();
             restarts.clear();
@@ -96,48 +96,48 @@ final class Progress {
     }
 
     private void publish(Consumer<ProgressListener> change) {
-        changes.accept(change);
+        publisher.accept(change);
     }
 
     private void beginOrRetarget(Subject subject, ReconcileCycle.Result result, Instant now) {
-        Long latest = result.status().observedGeneration();
-        boolean first = generation == null;
-        boolean changed = !first && !Objects.equals(generation, latest);
-        generation = latest == null ? 0L : latest;
-        if (changed) {
+        Long latestGeneration = result.status().observedGeneration();
+        boolean isFirstCycle = generation == null;
+        boolean specChanged = !isFirstCycle && !Objects.equals(generation, latestGeneration);
+        generation = latestGeneration == null ? 0L : latestGeneration;
+        if (specChanged) {
             health.specChanged();
-            awaited = Optional.empty();
+            awaitedDecision = Optional.empty();
         }
         if (rollout.isPresent()) {
-            if (changed) {
+            if (specChanged) {
                 rollout.get().retarget();
                 publish(listener -> listener.rolloutRetargeted(subject));
             }
-        } else if (!result.decision().isDone() && (changed || changesSomething(result))) {
-            Instant began = result.attempt().map(Attempt::began).orElse(now);
-            rollout = Optional.of(new OngoingRollout(began));
-            boolean found = first && result.status().wasBootstrapped();
-            publish(listener -> listener.rolloutBegan(subject, began, found));
+        } else if (!result.decision().isDone() && (specChanged || hasPendingChange(result))) {
+            Instant startTime = result.attempt().map(Attempt::began).orElse(now);
+            rollout = Optional.of(new OngoingRollout(startTime));
+            boolean foundInProgress = isFirstCycle && result.status().wasBootstrapped();
+            publish(listener -> listener.rolloutBegan(subject, startTime, foundInProgress));
         }
     }
 
-    private static boolean changesSomething(ReconcileCycle.Result result) {
-        boolean acts = result.attempt()
+    private static boolean hasPendingChange(ReconcileCycle.Result result) {
+        boolean attemptedChange = result.attempt()
                 .filter(attempt -> attempt.step().kind() != StepKind.RunningSanityTest)
                 .isPresent();
         // A membership change leaves no server outdated, so the gate is the only sign of it
-        boolean waits =
+        boolean hasBlockedChange =
                 result.decision().closedGate().filter(CHANGE_GATES::contains).isPresent();
-        return acts || waits || result.status().outdated() > 0;
+        return attemptedChange || hasBlockedChange || result.status().outdated() > 0;
     }
 
-    private void trackLeader(Subject subject, Integer now) {
-        if (now != null) {
-            if (leader != null && !leader.equals(now)) {
-                rollout.ifPresent(OngoingRollout::leaderChanged);
-                publish(listener -> listener.leaderChanged(subject, now));
+    private void trackLeader(Subject subject, Integer currentLeader) {
+        if (currentLeader != null) {
+            if (leader != null && !leader.equals(currentLeader)) {
+                rollout.ifPresent(OngoingRollout::recordLeaderChange);
+                publish(listener -> listener.leaderChanged(subject, currentLeader));
             }
-            leader = now;
+            leader = currentLeader;
         }
     }
 
@@ -148,9 +148,9 @@ final class Progress {
                 for (RestartPhase phase : restart.phases(member)) {
                     boolean isNew = recordPhase(subject, member.id(), phase, now);
                     if (isNew && phase == RestartPhase.SERVING) {
-                        Duration took = Duration.between(restart.began(), now);
+                        Duration duration = Duration.between(restart.startTime(), now);
                         publish(listener -> listener.memberBack(
-                                subject, member.id(), member.server().describe(), took));
+                                subject, member.id(), member.server().describe(), duration));
                     }
                 }
             }
@@ -159,10 +159,10 @@ final class Progress {
 
     private boolean recordPhase(Subject subject, int member, RestartPhase phase, Instant now) {
         Restart restart = restarts.get(member);
-        boolean isNew = restart.reach(phase);
+        boolean isNew = restart.markReached(phase);
         if (isNew) {
-            Duration took = Duration.between(restart.began(), now);
-            publish(listener -> listener.restartReached(subject, member, phase, took));
+            Duration duration = Duration.between(restart.startTime(), now);
+            publish(listener -> listener.restartReached(subject, member, phase, duration));
         }
         return isNew;
     }
@@ -170,65 +170,67 @@ final class Progress {
     /** Completes the restarts of all ready members, after a sanity test has passed. */
     private void completeRestarts(Subject subject, Instant now) {
         List.copyOf(restarts.keySet()).stream()
-                .filter(member -> restarts.get(member).has(RestartPhase.READY))
+                .filter(member -> restarts.get(member).hasReached(RestartPhase.READY))
                 .forEach(member -> {
                     recordPhase(subject, member, RestartPhase.PROVEN, now);
                     restarts.remove(member);
                 });
     }
 
-    private void trackGate(Subject subject, Optional<ClosedGate> now, Instant at) {
-        if (now.isPresent() && closed.filter(now.get()::isSameState).isPresent()) {
+    private void trackGate(Subject subject, Optional<ClosedGate> currentGate, Instant time) {
+        if (currentGate.isPresent()
+                && closedGate.filter(currentGate.get()::isSameState).isPresent()) {
             return;
         }
-        Optional<ClosedGate> before = closed;
-        closed = now;
-        if (now.isPresent()) {
-            publish(listener -> listener.gateClosed(subject, now.get(), before));
-            now.filter(gate -> !gate.stalled() && DECISION_GATES.contains(gate.gate()))
+        Optional<ClosedGate> previousGate = closedGate;
+        closedGate = currentGate;
+        if (currentGate.isPresent()) {
+            publish(listener -> listener.gateClosed(subject, currentGate.get(), previousGate));
+            currentGate
+                    .filter(gate -> !gate.stalled() && DECISION_GATES.contains(gate.gate()))
                     .ifPresent(gate -> reportAwaitedDecision(subject, gate));
         } else {
-            before.ifPresent(opened ->
-                    publish(listener -> listener.gateOpened(subject, opened, Duration.between(opened.since(), at))));
+            previousGate.ifPresent(openedGate -> publish(
+                    listener -> listener.gateOpened(subject, openedGate, Duration.between(openedGate.since(), time))));
         }
     }
 
     /** Reports each awaited decision once, even if a restarting member closes other gates in between. */
     private void reportAwaitedDecision(Subject subject, ClosedGate gate) {
         Optional<String> decision = Optional.of(gate.gate() + ": " + gate.reason());
-        if (!decision.equals(awaited)) {
-            awaited = decision;
+        if (!decision.equals(awaitedDecision)) {
+            awaitedDecision = decision;
             publish(listener -> listener.decisionAwaited(subject, gate));
         }
     }
 
     private void trackAttempt(Subject subject, Attempt attempt, ReconcileCycle.Result result) {
         boolean applied = attempt.outcome().isApplied();
-        AttemptKey now =
+        AttemptKey attemptKey =
                 new AttemptKey(attempt.step().describe(), attempt.outcome().getClass());
-        if (applied || lastAttempt.filter(now::equals).isEmpty()) {
+        if (applied || lastAttempt.filter(attemptKey::equals).isEmpty()) {
             Optional<Member> member = attempt.step()
                     .affectedMember()
-                    .flatMap(affected -> result.observed().members().stream()
-                            .filter(each -> each.id() == affected)
+                    .flatMap(memberId -> result.observed().members().stream()
+                            .filter(candidate -> candidate.id() == memberId)
                             .findFirst());
-            Optional<String> role =
-                    member.filter(Member::serves).map(each -> each.server().describe());
+            Optional<String> role = member.filter(Member::serves)
+                    .map(candidate -> candidate.server().describe());
             publish(listener -> listener.stepTried(subject, attempt, role));
             if (applied && attempt.step().kind().restartsMember()) {
-                member.flatMap(Member::instance).ifPresent(old -> {
-                    int restarted = member.get().id();
-                    restarts.put(restarted, new Restart(old.uid(), attempt.began()));
-                    recordPhase(subject, restarted, RestartPhase.ASKED, attempt.ended());
+                member.flatMap(Member::instance).ifPresent(oldInstance -> {
+                    int restartedId = member.get().id();
+                    restarts.put(restartedId, new Restart(oldInstance.uid(), attempt.began()));
+                    recordPhase(subject, restartedId, RestartPhase.ASKED, attempt.ended());
                 });
-                rollout.ifPresent(OngoingRollout::restarted);
-                awaited = Optional.empty();
+                rollout.ifPresent(OngoingRollout::recordRestart);
+                awaitedDecision = Optional.empty();
             }
             if (applied && attempt.step().kind() == StepKind.RunningSanityTest) {
                 completeRestarts(subject, attempt.ended());
             }
         }
-        lastAttempt = Optional.of(now);
+        lastAttempt = Optional.of(attemptKey);
     }
 
     private void reportConditions(Subject subject, EnsembleStatus status) {
@@ -240,11 +242,11 @@ final class Progress {
 
     /** Reports a condition that is present only while it is true, once for each reason. */
     private void reportCondition(String type, EnsembleStatus status, Consumer<String> report) {
-        Optional<Condition> now = status.condition(type);
-        String reason = now.map(Condition::reason).orElse("");
-        if (now.isPresent() && !reason.equals(reported.get(type))) {
-            report.accept(now.get().message());
+        Optional<Condition> condition = status.condition(type);
+        String reason = condition.map(Condition::reason).orElse("");
+        if (condition.isPresent() && !reason.equals(reportedReasons.get(type))) {
+            report.accept(condition.get().message());
         }
-        reported.put(type, reason);
+        reportedReasons.put(type, reason);
     }
 }

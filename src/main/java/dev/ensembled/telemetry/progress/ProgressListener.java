@@ -17,9 +17,9 @@ public interface ProgressListener {
     /**
      * A rollout began, or was found in progress when the daemon started.
      *
-     * @param at when the rollout began or was found; never later than its first step
+     * @param startTime when the rollout began or was found; never later than its first step
      */
-    default void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {}
+    default void rolloutBegan(Subject subject, Instant startTime, boolean foundInProgress) {}
 
     /** A new spec was accepted during a rollout. */
     default void rolloutRetargeted(Subject subject) {}
@@ -38,12 +38,12 @@ public interface ProgressListener {
     /**
      * A restart reached a phase. Phases that pass between two observations are reported together, at the second.
      *
-     * @param took the time since the restarting step began
+     * @param duration the time since the restarting step began
      */
-    default void restartReached(Subject subject, int member, RestartPhase phase, Duration took) {}
+    default void restartReached(Subject subject, int member, RestartPhase phase, Duration duration) {}
 
     /** A restarted or replaced member is serving again, in a new instance. */
-    default void memberBack(Subject subject, int member, String role, Duration took) {}
+    default void memberBack(Subject subject, int member, String role, Duration duration) {}
 
     /** A different member became the leader. */
     default void leaderChanged(Subject subject, int member) {}
@@ -51,9 +51,9 @@ public interface ProgressListener {
     /**
      * A gate closed, or a closed gate changed between waiting and stalled.
      *
-     * @param before the previous state; empty if no gate was closed
+     * @param previousGate the previous state; empty if no gate was closed
      */
-    default void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {}
+    default void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> previousGate) {}
 
     /** All gates are open again. */
     default void gateOpened(Subject subject, ClosedGate gate, Duration closedFor) {}
@@ -62,8 +62,8 @@ public interface ProgressListener {
     default void rolloutDone(Subject subject, RolloutSummary summary) {}
 
     /**
-     * The rollout waits for an approval, a maintenance window or the end of a pause. Reported once, even if other gates
-     * close in between.
+     * The rollout is waiting for an approval, a maintenance window or the end of a pause. Reported once, even if other
+     * gates close in between.
      */
     default void decisionAwaited(Subject subject, ClosedGate gate) {}
 
@@ -79,29 +79,29 @@ public interface ProgressListener {
     /** The change is no longer rejected. */
     default void rejectionEnded(Subject subject, Duration rejectedFor) {}
 
-    /** The cycles have failed for some time. */
+    /** Reconcile cycles have been failing for some time. */
     default void cyclesFail(Subject subject, String reason) {}
 
-    /** The cycles succeed again. */
+    /** Reconcile cycles are succeeding again. */
     default void cyclesSucceed(Subject subject, Duration failedFor) {}
 
     /** The number of members that are down changed. */
     default void membersDown(Subject subject, int members) {}
 
-    /** For some time, a member has been down, or there has been no leader, or the servers have disagreed. */
+    /** The ensemble has been degraded for some time: a member is down, there is no leader, or the servers disagree. */
     default void degraded(Subject subject, String reason) {}
 
     /** A degraded ensemble is healthy again. */
     default void healthyAgain(Subject subject, Duration degradedFor) {}
 
-    /** The ensemble's file was deleted, and the removal waits for a confirmation. */
+    /** The ensemble's file was deleted, and the removal is waiting for confirmation. */
     default void removalWaits(Subject subject, String message) {}
 
     /** A vital sign has a finding; reported once for each reason until the finding has {@linkplain #findingCleared cleared}. */
     default void findingRaised(Subject subject, VitalSign sign, ReportedFinding finding) {}
 
     /** A vital sign no longer has a finding, and the members are healthy. */
-    default void findingCleared(Subject subject, VitalSign sign, Duration lasted) {}
+    default void findingCleared(Subject subject, VitalSign sign, Duration duration) {}
 
     /** A backup failed, or is overdue. */
     default void backupFails(Subject subject, String message) {}

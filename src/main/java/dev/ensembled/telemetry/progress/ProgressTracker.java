@@ -12,21 +12,21 @@ import java.util.function.Consumer;
  * Derives changes by comparing the results of consecutive cycles. An ensemble that is settled at startup, and stays
  * settled, produces no changes. Thread-safe.
  *
- * <p>Gates close in several classes and on two platforms. If each of them reported for itself, an omission would go
- * unnoticed. The trade-off is that only steps are seen between two cycles, and that a closed gate is reported again
- * after the daemon restarts.
+ * <p>Gates are closed by several classes on two platforms. If each class reported its own changes, a missing report
+ * would go unnoticed. The trade-off is that nothing but steps is recorded between two cycles, and that a closed gate is
+ * reported again after the daemon restarts.
  */
 public final class ProgressTracker implements Driver.Listener {
     private final Map<EnsembleId, Progress> ensembles = new ConcurrentHashMap<>();
-    private final BiConsumer<EnsembleId, Consumer<ProgressListener>> changes;
+    private final BiConsumer<EnsembleId, Consumer<ProgressListener>> publisher;
 
     /**
      * Creates an empty tracker.
      *
-     * @param changes receives each change with its ensemble, and forwards it to the listeners
+     * @param publisher receives each change with its ensemble, and forwards it to the listeners
      */
-    public ProgressTracker(BiConsumer<EnsembleId, Consumer<ProgressListener>> changes) {
-        this.changes = changes;
+    public ProgressTracker(BiConsumer<EnsembleId, Consumer<ProgressListener>> publisher) {
+        this.publisher = publisher;
     }
 
     @Override
@@ -35,14 +35,14 @@ public final class ProgressTracker implements Driver.Listener {
     }
 
     private Progress startTracking(EnsembleId id) {
-        changes.accept(id, listener -> listener.firstSeen(id));
-        return new Progress(id, change -> changes.accept(id, change));
+        publisher.accept(id, listener -> listener.firstSeen(id));
+        return new Progress(id, change -> publisher.accept(id, change));
     }
 
     @Override
     public void gone(EnsembleId id) {
         if (ensembles.remove(id) != null) {
-            changes.accept(id, listener -> listener.removed(id));
+            publisher.accept(id, listener -> listener.removed(id));
         }
     }
 }

@@ -8,43 +8,43 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A member's restart, beginning with the step that terminated its instance. Used by one thread at a time. */
+/** A member's restart, beginning with the step that terminated its instance. Not thread-safe. */
 final class Restart {
     private final String terminatedUid;
-    private final Instant began;
-    private final Set<RestartPhase> reached = EnumSet.noneOf(RestartPhase.class);
+    private final Instant startTime;
+    private final Set<RestartPhase> reachedPhases = EnumSet.noneOf(RestartPhase.class);
 
     /**
      * Creates a restart.
      *
      * @param terminatedUid the UID of the instance that the step terminated
      */
-    Restart(String terminatedUid, Instant began) {
+    Restart(String terminatedUid, Instant startTime) {
         this.terminatedUid = terminatedUid;
-        this.began = began;
+        this.startTime = startTime;
     }
 
-    Instant began() {
-        return began;
+    Instant startTime() {
+        return startTime;
     }
 
     /** Records a phase, and returns whether it had not been reached before. */
-    boolean reach(RestartPhase phase) {
-        return reached.add(phase);
+    boolean markReached(RestartPhase phase) {
+        return reachedPhases.add(phase);
     }
 
-    boolean has(RestartPhase phase) {
-        return reached.contains(phase);
+    boolean hasReached(RestartPhase phase) {
+        return reachedPhases.contains(phase);
     }
 
     /** The observable phases that the member has reached, in order. Excludes ASKED and PROVEN, which steps report. */
     List<RestartPhase> phases(Member member) {
-        Optional<Instance> next =
+        Optional<Instance> newInstance =
                 member.instance().filter(instance -> !instance.uid().equals(terminatedUid));
-        if (next.isEmpty()) {
+        if (newInstance.isEmpty()) {
             return member.instance().isEmpty() ? List.of(RestartPhase.GONE) : List.of();
         }
-        if (next.get().phase() != Instance.Phase.RUNNING) {
+        if (newInstance.get().phase() != Instance.Phase.RUNNING) {
             return List.of(RestartPhase.GONE);
         }
         if (!member.serves()) {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when to report one kind of problem of an ensemble, and when to report its recovery. Each cause is reported
- * once until the recovery. A problem that returns soon after a recovery is flapping, as in a crash loop, and its next
- * recovery is reported only after a quiet period. Used by one thread at a time.
+ * Tracks one kind of problem in an ensemble, and decides when to report the problem and its recovery. Each cause is
+ * reported once until the recovery. A problem that returns soon after a recovery is flapping, as in a crash loop, and
+ * its next recovery is reported only after a quiet period. Not thread-safe.
  */
 final class Trouble {
     /** The quiet period. It equals the time that a container must run before the kubelet resets its back-off. */
@@ -19,10 +19,10 @@ final class Trouble {
 
     private final Duration gracePeriod;
     private final Map<String, Instant> causes = new HashMap<>();
-    private final Set<String> reported = new HashSet<>();
-    private Optional<Instant> since = Optional.empty();
+    private final Set<String> reportedCauses = new HashSet<>();
+    private Optional<Instant> problemSince = Optional.empty();
     private Optional<Instant> healthySince = Optional.empty();
-    private Instant flapsUntil = Instant.MIN;
+    private Instant flapWindowEnd = Instant.MIN;
     private boolean flapping;
 
     /** Creates a tracker that reports a cause once it has lasted for the grace period. */
@@ -31,48 +31,48 @@ final class Trouble {
     }
 
     /**
-     * Takes over a problem from the stored status, because the process that reported it can no longer report its
+     * Restores a problem from the stored status, because the process that reported it can no longer report its
      * recovery.
      */
-    void inherit(Instant began, Instant now) {
-        if (!now.isBefore(began.plus(gracePeriod))) {
-            since = Optional.of(since.filter(began::isAfter).orElse(began));
+    void restore(Instant startTime, Instant now) {
+        if (!now.isBefore(startTime.plus(gracePeriod))) {
+            problemSince = Optional.of(problemSince.filter(startTime::isAfter).orElse(startTime));
         }
     }
 
     /** Records the current causes, and returns whether any of them is due to be reported. */
-    boolean shouldReport(Set<String> present, Instant now) {
-        causes.keySet().retainAll(present);
-        boolean due = false;
-        for (String cause : present) {
-            Instant began = causes.computeIfAbsent(cause, first -> now);
-            if (!now.isBefore(began.plus(gracePeriod)) && reported.add(cause)) {
-                flapping |= now.isBefore(flapsUntil);
-                since = since.or(() -> Optional.of(began));
-                due = true;
+    boolean shouldReport(Set<String> currentCauses, Instant now) {
+        causes.keySet().retainAll(currentCauses);
+        boolean isDue = false;
+        for (String cause : currentCauses) {
+            Instant startTime = causes.computeIfAbsent(cause, key -> now);
+            if (!now.isBefore(startTime.plus(gracePeriod)) && reportedCauses.add(cause)) {
+                flapping |= now.isBefore(flapWindowEnd);
+                problemSince = problemSince.or(() -> Optional.of(startTime));
+                isDue = true;
             }
         }
-        return due;
+        return isDue;
     }
 
     /** Records whether the problem is absent, and returns how long it lasted if its recovery is due to be reported. */
     Optional<Duration> checkRecovery(boolean healthy, Instant now) {
         healthySince = healthy ? healthySince.or(() -> Optional.of(now)) : Optional.empty();
-        Optional<Duration> lasted = healthySince
-                .filter(end -> !flapping || !now.isBefore(end.plus(QUIET_PERIOD)))
-                .flatMap(end -> since.map(began -> Duration.between(began, end)));
-        if (lasted.isPresent()) {
-            since = Optional.empty();
-            reported.clear();
+        Optional<Duration> duration = healthySince
+                .filter(endTime -> !flapping || !now.isBefore(endTime.plus(QUIET_PERIOD)))
+                .flatMap(endTime -> problemSince.map(startTime -> Duration.between(startTime, endTime)));
+        if (duration.isPresent()) {
+            problemSince = Optional.empty();
+            reportedCauses.clear();
             flapping = false;
-            flapsUntil = now.plus(QUIET_PERIOD);
+            flapWindowEnd = now.plus(QUIET_PERIOD);
         }
-        return lasted;
+        return duration;
     }
 
     /** Resets flap detection. The new spec may be the fix, and the recovery should then be reported immediately. */
     void specChanged() {
         flapping = false;
-        flapsUntil = Instant.MIN;
+        flapWindowEnd = Instant.MIN;
     }
 }

@@ -23,24 +23,24 @@ import java.util.TreeMap;
 
 /**
  * The trace of one rollout: a root span, with a child span for each step and for each wait at a gate. The only open
- * spans are those of the rollout, the closed gate, and the members that are not back yet. Used by one thread at a time.
+ * spans are those of the rollout, the closed gate, and the members that are not back yet. Not thread-safe.
  *
  * <p>A new process starts a new trace, since continuing a trace would require storing its id in the status.
  */
 final class RolloutTrace {
     private final Tracer tracer;
-    private final Instant began;
-    private final Span rollout;
-    private final Map<Integer, Restarted> restarted = new TreeMap<>();
-    private Optional<Span> gate = Optional.empty();
+    private final Instant startTime;
+    private final Span rootSpan;
+    private final Map<Integer, Restarted> restartSpans = new TreeMap<>();
+    private Optional<Span> gateSpan = Optional.empty();
 
     /** The span of a step that restarts a member. It stays open until the member passes a sanity test. */
     private record Restarted(Span span, Instant began) {}
 
-    RolloutTrace(Tracer tracer, Subject subject, Instant began, boolean foundInProgress) {
+    RolloutTrace(Tracer tracer, Subject subject, Instant startTime, boolean foundInProgress) {
         this.tracer = tracer;
-        this.began = began;
-        this.rollout = spanBuilder(subject, "rollout", began)
+        this.startTime = startTime;
+        this.rootSpan = spanBuilder(subject, "rollout", startTime)
                 .setNoParent()
                 .setAttribute(TraceKeys.FOUND_IN_PROGRESS, foundInProgress)
                 .startSpan();
@@ -55,31 +55,31 @@ final class RolloutTrace {
         return span;
     }
 
-    private SpanBuilder child(Subject subject, String name, Instant start) {
-        return spanBuilder(subject, name, start).setParent(Context.root().with(rollout));
+    private SpanBuilder childSpanBuilder(Subject subject, String name, Instant start) {
+        return spanBuilder(subject, name, start).setParent(Context.root().with(rootSpan));
     }
 
     /** The trace id; empty if the trace is not sampled. */
     Optional<String> id() {
-        return Optional.of(rollout.getSpanContext())
+        return Optional.of(rootSpan.getSpanContext())
                 .filter(SpanContext::isSampled)
                 .map(SpanContext::getTraceId);
     }
 
-    void retargeted(Subject subject) {
-        rollout.addEvent(
+    void recordRetarget(Subject subject) {
+        rootSpan.addEvent(
                 "another spec",
                 subject.commit()
                         .map(commit -> Attributes.of(TraceKeys.COMMIT, commit))
                         .orElse(Attributes.empty()));
     }
 
-    void leaderChanged(int member) {
-        rollout.addEvent("another leader", Attributes.of(TraceKeys.MEMBER, (long) member));
+    void recordLeaderChange(int member) {
+        rootSpan.addEvent("another leader", Attributes.of(TraceKeys.MEMBER, (long) member));
     }
 
-    void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
-        SpanBuilder step = child(subject, attempt.step().kind().name(), attempt.began())
+    void recordStep(Subject subject, Attempt attempt, Optional<String> role) {
+        SpanBuilder step = childSpanBuilder(subject, attempt.step().kind().name(), attempt.began())
                 .setAttribute(
                         TraceKeys.STEP, DisplayText.sentences(attempt.step().describe()));
         role.ifPresent(value -> step.setAttribute(TraceKeys.ROLE, value));
@@ -93,49 +93,51 @@ final class RolloutTrace {
         attempt.outcome().accept(new StepOutcome(span, attempt.reason()));
         if (attempt.outcome().isApplied() && attempt.step().kind().restartsMember()) {
             int member = attempt.step().affectedMember().orElseThrow();
-            Optional.ofNullable(restarted.put(member, new Restarted(span, attempt.began())))
-                    .ifPresent(before -> before.span().end(attempt.began()));
+            Optional.ofNullable(restartSpans.put(member, new Restarted(span, attempt.began())))
+                    .ifPresent(previous -> previous.span().end(attempt.began()));
         } else {
             span.end(attempt.ended());
         }
     }
 
-    void restartReached(int member, RestartPhase phase, Duration took) {
-        Restarted restart = restarted.get(member);
+    void recordRestartPhase(int member, RestartPhase phase, Duration duration) {
+        Restarted restart = restartSpans.get(member);
         if (restart != null) {
-            Instant at = restart.began().plus(took);
-            restart.span().addEvent(phase.name().toLowerCase(Locale.ROOT), at);
+            Instant time = restart.began().plus(duration);
+            restart.span().addEvent(phase.name().toLowerCase(Locale.ROOT), time);
             if (phase == RestartPhase.PROVEN) {
-                restart.span().end(at);
-                restarted.remove(member);
+                restart.span().end(time);
+                restartSpans.remove(member);
             }
         }
     }
 
     /** Starts the span of a closed gate, and ends the span of the previous gate. */
-    void gateClosed(Subject subject, ClosedGate closed, Instant since) {
+    void gateClosed(Subject subject, ClosedGate closedGate, Instant since) {
         gateOpened(since);
-        Span span = child(subject, "gate " + closed.gate(), since)
-                .setAttribute(TraceKeys.GATE, closed.gate().toString())
-                .setAttribute(TraceKeys.OPENS, closed.gate().waitsFor().name().toLowerCase(Locale.ROOT))
-                .setAttribute(TraceKeys.REASON, DisplayText.sentences(closed.reason()))
+        Span span = childSpanBuilder(subject, "gate " + closedGate.gate(), since)
+                .setAttribute(TraceKeys.GATE, closedGate.gate().toString())
+                .setAttribute(
+                        TraceKeys.OPENS, closedGate.gate().waitsFor().name().toLowerCase(Locale.ROOT))
+                .setAttribute(TraceKeys.REASON, DisplayText.sentences(closedGate.reason()))
                 .startSpan();
-        if (closed.stalled()) {
-            span.setAttribute(TraceKeys.ERROR, closed.gate().toString());
-            span.setStatus(StatusCode.ERROR, "action required: " + closed.gate().docs());
+        if (closedGate.stalled()) {
+            span.setAttribute(TraceKeys.ERROR, closedGate.gate().toString());
+            span.setStatus(
+                    StatusCode.ERROR, "action required: " + closedGate.gate().docs());
         }
-        gate = Optional.of(span);
+        gateSpan = Optional.of(span);
     }
 
-    void gateOpened(Instant at) {
-        gate.ifPresent(span -> span.end(at));
-        gate = Optional.empty();
+    void gateOpened(Instant time) {
+        gateSpan.ifPresent(span -> span.end(time));
+        gateSpan = Optional.empty();
     }
 
-    void done(RolloutSummary summary) {
-        rollout.setAttribute(TraceKeys.RESTARTS, summary.restarts());
-        rollout.setAttribute(TraceKeys.LEADER_CHANGES, summary.leaderChanges());
-        end("done", began.plus(summary.took()));
+    void complete(RolloutSummary summary) {
+        rootSpan.setAttribute(TraceKeys.RESTARTS, summary.restarts());
+        rootSpan.setAttribute(TraceKeys.LEADER_CHANGES, summary.leaderChanges());
+        end("done", startTime.plus(summary.took()));
     }
 
     /**
@@ -143,12 +145,12 @@ final class RolloutTrace {
      *
      * @param outcome how the rollout ended, in one word
      */
-    void end(String outcome, Instant at) {
-        gateOpened(at);
-        restarted.values().forEach(restart -> restart.span().end(at));
-        restarted.clear();
-        rollout.setAttribute(TraceKeys.OUTCOME, outcome);
-        rollout.end(at);
+    void end(String outcome, Instant time) {
+        gateOpened(time);
+        restartSpans.values().forEach(restart -> restart.span().end(time));
+        restartSpans.clear();
+        rootSpan.setAttribute(TraceKeys.OUTCOME, outcome);
+        rootSpan.end(time);
     }
 
     /**
@@ -159,28 +161,28 @@ final class RolloutTrace {
     private record StepOutcome(Span span, String decisionReason) implements Outcome.Visitor<Span> {
         @Override
         public Span visit(Outcome.Applied outcome) {
-            return with(outcome, decisionReason);
+            return setOutcome(outcome, decisionReason);
         }
 
         @Override
         public Span visit(Outcome.Blocked outcome) {
-            return with(outcome, outcome.reason())
+            return setOutcome(outcome, outcome.reason())
                     .setAttribute(TraceKeys.GATE, outcome.gate().toString());
         }
 
         @Override
         public Span visit(Outcome.SanityTestFailed outcome) {
-            return with(outcome, outcome.reason())
+            return setOutcome(outcome, outcome.reason())
                     .setAttribute(TraceKeys.ERROR, outcome.word())
                     .setStatus(StatusCode.ERROR);
         }
 
         @Override
         public Span visit(Outcome.Stale outcome) {
-            return with(outcome, outcome.reason());
+            return setOutcome(outcome, outcome.reason());
         }
 
-        private Span with(Outcome outcome, String reason) {
+        private Span setOutcome(Outcome outcome, String reason) {
             return span.setAttribute(TraceKeys.OUTCOME, outcome.word())
                     .setAttribute(TraceKeys.REASON, DisplayText.sentences(reason));
         }

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Exports spans on a background thread, configured by the standard OpenTelemetry environment variables. At most 2,048
- * spans are queued; further spans are dropped while the receiver does not respond. Thread-safe.
+ * spans are queued; further spans are dropped while the receiver is not responding. Thread-safe.
  */
 final class TraceExport implements AutoCloseable {
     private static final String NAME = "ensembled";
@@ -34,14 +34,14 @@ final class TraceExport implements AutoCloseable {
                 .disableShutdownHook()
                 .setServiceClassLoader(TraceExport.class.getClassLoader())
                 .addPropertiesSupplier(() -> Map.of(PROTOCOL, HTTP))
-                .addPropertiesCustomizer(TraceExport::onlyTraces)
-                .addResourceCustomizer(this::withName)
+                .addPropertiesCustomizer(TraceExport::disableOtherSignals)
+                .addResourceCustomizer(this::addServiceAttributes)
                 .addSpanExporterCustomizer((exporter, config) -> new ReportingExporter(exporter))
                 .build()
                 .getOpenTelemetrySdk();
     }
 
-    private static Map<String, String> onlyTraces(ConfigProperties config) {
+    private static Map<String, String> disableOtherSignals(ConfigProperties config) {
         String protocol = config.getString("otel.exporter.otlp.traces.protocol", config.getString(PROTOCOL, HTTP));
         if (!protocol.equals(HTTP)) {
             throw new ConfigurationException("the protocol of OTLP is " + protocol + ". Expected: " + HTTP
@@ -51,11 +51,11 @@ final class TraceExport implements AutoCloseable {
         return Map.of("otel.metrics.exporter", "none", "otel.logs.exporter", "none");
     }
 
-    private Resource withName(Resource resource, ConfigProperties config) {
-        boolean named = config.getString("otel.service.name") != null
+    private Resource addServiceAttributes(Resource resource, ConfigProperties config) {
+        boolean hasServiceName = config.getString("otel.service.name") != null
                 || config.getMap("otel.resource.attributes").containsKey(SERVICE_NAME.getKey());
         return resource.toBuilder()
-                .put(SERVICE_NAME, named ? resource.getAttribute(SERVICE_NAME) : NAME)
+                .put(SERVICE_NAME, hasServiceName ? resource.getAttribute(SERVICE_NAME) : NAME)
                 .put(SERVICE_VERSION, version)
                 .build();
     }

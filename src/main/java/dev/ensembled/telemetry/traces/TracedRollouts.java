@@ -27,22 +27,22 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
 
     private final Tracer tracer;
     private final Clock clock;
-    private final Runnable close;
+    private final Runnable shutdownHook;
     private final Map<EnsembleId, RolloutTrace> rollouts = new ConcurrentHashMap<>();
     private final Map<EnsembleId, ClosedGate> closedGates = new ConcurrentHashMap<>();
 
     /**
      * Creates a listener.
      *
-     * @param close shuts down the exporter
+     * @param shutdownHook shuts down the exporter
      */
-    TracedRollouts(Tracer tracer, Clock clock, Runnable close) {
+    TracedRollouts(Tracer tracer, Clock clock, Runnable shutdownHook) {
         this.tracer = tracer;
         this.clock = clock;
-        this.close = close;
+        this.shutdownHook = shutdownHook;
     }
 
-    /** Starts exporting traces if the standard OpenTelemetry variables name a receiver and are valid. */
+    /** Starts exporting traces if the standard OpenTelemetry variables specify an endpoint and are valid. */
     public static Optional<TracedRollouts> export(Config config, Clock clock) {
         boolean hasReceiver = Stream.of("otel.exporter.otlp.endpoint", "otel.exporter.otlp.traces.endpoint")
                 .anyMatch(name -> config.getOptionalValue(name, String.class).isPresent());
@@ -72,35 +72,35 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
     }
 
     @Override
-    public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
-        RolloutTrace rollout = new RolloutTrace(tracer, subject, at, foundInProgress);
+    public void rolloutBegan(Subject subject, Instant startTime, boolean foundInProgress) {
+        RolloutTrace rollout = new RolloutTrace(tracer, subject, startTime, foundInProgress);
         rollouts.put(subject.ensemble(), rollout);
         Optional.ofNullable(closedGates.get(subject.ensemble()))
-                .ifPresent(gate -> rollout.gateClosed(subject, gate, at));
+                .ifPresent(gate -> rollout.gateClosed(subject, gate, startTime));
     }
 
     @Override
     public void rolloutRetargeted(Subject subject) {
-        withTrace(subject, rollout -> rollout.retargeted(subject));
+        withTrace(subject, rollout -> rollout.recordRetarget(subject));
     }
 
     @Override
     public void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
-        withTrace(subject, rollout -> rollout.stepTried(subject, attempt, role));
+        withTrace(subject, rollout -> rollout.recordStep(subject, attempt, role));
     }
 
     @Override
-    public void restartReached(Subject subject, int member, RestartPhase phase, Duration took) {
-        withTrace(subject, rollout -> rollout.restartReached(member, phase, took));
+    public void restartReached(Subject subject, int member, RestartPhase phase, Duration duration) {
+        withTrace(subject, rollout -> rollout.recordRestartPhase(member, phase, duration));
     }
 
     @Override
     public void leaderChanged(Subject subject, int member) {
-        withTrace(subject, rollout -> rollout.leaderChanged(member));
+        withTrace(subject, rollout -> rollout.recordLeaderChange(member));
     }
 
     @Override
-    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
+    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> previousGate) {
         closedGates.put(subject.ensemble(), gate);
         withTrace(subject, rollout -> rollout.gateClosed(subject, gate, gate.since()));
     }
@@ -115,7 +115,7 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
     public void rolloutDone(Subject subject, RolloutSummary summary) {
         RolloutTrace rollout = rollouts.remove(subject.ensemble());
         if (rollout != null) {
-            rollout.done(summary);
+            rollout.complete(summary);
         }
     }
 
@@ -133,6 +133,6 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
     public void close() {
         rollouts.values().forEach(rollout -> rollout.end("interrupted", clock.instant()));
         rollouts.clear();
-        close.run();
+        shutdownHook.run();
     }
 }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 
 /** The overall state of the daemon. */
 public interface DaemonState {
-    /** Whether the daemon is running. With an invalid configuration, only the HTTP endpoints are. */
+    /** Whether the daemon is running. With an invalid configuration, only the HTTP endpoints are available. */
     boolean runs();
 
     /** Returns why this replica can be neither active nor standby; empty if it is ready. */

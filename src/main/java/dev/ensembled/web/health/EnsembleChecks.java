@@ -49,18 +49,18 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
     /** Returns a response whose data holds each ensemble's own response as JSON, by name. */
     @Override
     public HealthCheckResponse call() {
-        HealthCheckResponseBuilder all = HealthCheckResponse.named(NAME);
+        HealthCheckResponseBuilder builder = HealthCheckResponse.named(NAME);
         boolean healthy = true;
         for (Map.Entry<EnsembleId, ReconcileResult> latest :
                 driver.latestResults().entrySet()) {
             HealthCheckResponse entry = check(latest.getKey(), Optional.of(latest.getValue()));
             healthy &= entry.getStatus() == HealthCheckResponse.Status.UP;
-            all.withData(entry.getName(), json(entry).toString());
+            builder.withData(entry.getName(), toJson(entry).toString());
         }
-        return all.status(healthy).build();
+        return builder.status(healthy).build();
     }
 
-    private static JsonObject json(HealthCheckResponse response) {
+    private static JsonObject toJson(HealthCheckResponse response) {
         JsonObjectBuilder data = Json.createObjectBuilder();
         response.getData().orElse(Map.of()).forEach((key, value) -> data.add(key, String.valueOf(value)));
         return Json.createObjectBuilder()
@@ -111,22 +111,22 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
         if (latest.isEmpty()) {
             return response.up().withData("what", "not observed yet").build();
         }
-        latest.get().result().ifPresent(result -> describe(response, result));
-        Optional<String> unreported = latest.get().unreportedFailure();
-        if (unreported.isPresent()) {
+        latest.get().result().ifPresent(result -> addDetails(response, result));
+        Optional<String> unreportedFailure = latest.get().unreportedFailure();
+        if (unreportedFailure.isPresent()) {
             return response.down()
-                    .withData("what", "reconciliation failed: " + unreported.get())
+                    .withData("what", "reconciliation failed: " + unreportedFailure.get())
                     .withData("since", latest.get().since().toString())
                     .withData(
                             "do",
                             "check the connection between the daemon and the platform; the reconcile cycle is retried automatically")
                     .build();
         }
-        boolean succeeds = latest.get().failure().isEmpty();
-        if (!succeeds) {
+        boolean succeeded = latest.get().failure().isEmpty();
+        if (!succeeded) {
             response.withData("since", latest.get().since().toString());
         }
-        return response.status(succeeds
+        return response.status(succeeded
                         && latest.get()
                                 .result()
                                 .filter(EnsembleChecks::isHealthy)
@@ -140,7 +140,7 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
                 && VitalSign.findingsIn(result.status()).isEmpty();
     }
 
-    private static void describe(HealthCheckResponseBuilder response, ReconcileCycle.Result result) {
+    private static void addDetails(HealthCheckResponseBuilder response, ReconcileCycle.Result result) {
         Condition ready = result.status().conditions().get(0);
         response.withData("what", ready.reason() + ": " + ready.message());
         ReportedFinding.in(result.status()).forEach(finding -> response.withData(finding.name(), finding.message()));
@@ -163,7 +163,7 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
                     .closedGate()
                     .filter(gate -> gate.waitsFor() != WaitsFor.SERVERS)
                     .flatMap(Gate::whatToDo)
-                    .ifPresent(toDo -> response.withData("do", toDo));
+                    .ifPresent(advice -> response.withData("do", advice));
         }
     }
 }

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
-/** Checks whether the last request to each source's Git provider succeeded. A failure affects no ensemble. */
+/** Checks whether the last request to each source's Git provider succeeded. A failure does not affect any ensemble. */
 @Wellness
 public class ForgeCheck implements HealthCheck {
     private final Sources sources;
@@ -24,11 +24,11 @@ public class ForgeCheck implements HealthCheck {
     public HealthCheckResponse call() {
         Map<String, ForgeReporter.Failure> failures = forges.failures();
         HealthCheckResponseBuilder response = HealthCheckResponse.named("forge");
-        failures.forEach((source, last) -> {
+        failures.forEach((source, failure) -> {
             String prefix = sources.names().size() == 1 ? "" : source + ".";
-            response.withData(prefix + "what", last.what())
-                    .withData(prefix + "since", last.since().toString())
-                    .withData(prefix + "do", last.toDo());
+            response.withData(prefix + "what", failure.what())
+                    .withData(prefix + "since", failure.since().toString())
+                    .withData(prefix + "do", failure.toDo());
         });
         return response.status(failures.isEmpty()).build();
     }

@@ -38,11 +38,12 @@ public class GitCheck implements HealthCheck {
         if (states.isEmpty()) {
             return response.up().withData("what", "no Git source is configured").build();
         }
-        boolean all = true;
+        boolean allHealthy = true;
         for (Map.Entry<String, GitState> source : states.entrySet()) {
-            all &= check(new Report(response, states.size() == 1 ? "" : source.getKey() + "."), source.getValue());
+            allHealthy &=
+                    check(new Report(response, states.size() == 1 ? "" : source.getKey() + "."), source.getValue());
         }
-        return response.status(all).build();
+        return response.status(allHealthy).build();
     }
 
     /** Adds the data of one source. If there are several sources, the keys are prefixed with the source's name. */
@@ -71,7 +72,7 @@ public class GitCheck implements HealthCheck {
         response.withData("url", git.url())
                 .withData(git.reference().kind(), git.reference().name());
         git.commit().ifPresent(commit -> response.withData("commit", commit.id()));
-        git.lastSuccess().ifPresent(at -> response.withData("last-success", at.toString()));
+        git.lastSuccess().ifPresent(time -> response.withData("last-success", time.toString()));
         git.fetchFailure().or(git::storeFailure).ifPresent(failure -> response.withData("what", failure.what())
                 .withData("since", failure.since().toString())
                 .withData("do", failure.toDo()));
@@ -83,16 +84,16 @@ public class GitCheck implements HealthCheck {
 
     /** Adds only the first validation errors, because any client may poll this endpoint. */
     private static void addViolations(Report response, GitState git) {
-        int all = git.violations().size();
-        for (int i = 0; i < Math.min(all, MAX_LISTED); i++) {
+        int violationCount = git.violations().size();
+        for (int i = 0; i < Math.min(violationCount, MAX_LISTED); i++) {
             response.withData("violation-" + (i + 1), git.violations().get(i).toString());
         }
-        if (all > MAX_LISTED) {
+        if (violationCount > MAX_LISTED) {
             long files =
                     git.files().stream().filter(file -> file.violations() > 0).count();
             response.withData(
                     "more-violations",
-                    (all - MAX_LISTED) + " more; " + files
+                    (violationCount - MAX_LISTED) + " more; " + files
                             + " files have validation errors: run \"ensembled validate\" to list all");
         }
     }

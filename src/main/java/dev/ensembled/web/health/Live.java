@@ -11,8 +11,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 
 /**
- * Fails when a loop or a worker of this process is wedged, which only a restart can fix. A failure of an ensemble, of Git
- * or of the API server is not reported here, because a restart would not fix it.
+ * Fails when a loop or a worker of this process is stuck, which only a restart can fix. A failure of an ensemble, of
+ * Git or of the API server is not reported here, because a restart would not fix it.
  */
 @Liveness
 public class Live implements HealthCheck {
@@ -28,10 +28,11 @@ public class Live implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        Optional<String> wedged =
+        Optional<String> stuckComponent =
                 driver.wedged(wedgedAfter).or(() -> sources.wedged(Instant.now().minus(wedgedAfter)));
-        return wedged.map(what -> HealthCheckResponse.named("loops")
-                        .withData("wedged", what)
+        return stuckComponent
+                .map(component -> HealthCheckResponse.named("loops")
+                        .withData("wedged", component)
                         .down()
                         .build())
                 .orElseGet(() -> HealthCheckResponse.up("loops"));

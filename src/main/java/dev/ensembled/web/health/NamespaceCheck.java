@@ -19,15 +19,15 @@ public class NamespaceCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        SortedMap<String, String> refused = daemon.refusedNamespaces();
+        SortedMap<String, String> forbiddenNamespaces = daemon.refusedNamespaces();
         HealthCheckResponseBuilder response = HealthCheckResponse.named("namespaces");
-        if (!refused.isEmpty()) {
-            refused.forEach(response::withData);
+        if (!forbiddenNamespaces.isEmpty()) {
+            forbiddenNamespaces.forEach(response::withData);
             response.withData(
                     "do",
                     "nothing is done in these namespaces: give the daemon the Role of k8s/rights there, or remove them from"
                             + " ENSEMBLED_NAMESPACES");
         }
-        return response.status(refused.isEmpty()).build();
+        return response.status(forbiddenNamespaces.isEmpty()).build();
     }
 }

@@ -28,7 +28,7 @@ public class Ready implements HealthCheck {
                         "role", leadership.isLeading() ? "leader" : "follower")
                 .withData("leader", leader));
         Optional<String> problem = daemon.problem();
-        problem.ifPresent(what -> response.withData("reason", what));
+        problem.ifPresent(reason -> response.withData("reason", reason));
         return response.status(problem.isEmpty()).build();
     }
 }

@@ -44,20 +44,20 @@ public record Controls(Button gate, List<Button> others, String outcome) {
 
     /** Returns the buttons for the current state of an ensemble. */
     public static Controls of(ReportedEnsemble ensemble, String outcome) {
-        Optional<Action> opening = GateCommand.opening(ensemble).flatMap(Action::named);
-        List<Action> others = new ArrayList<>(List.of(Action.RECONCILE));
+        Optional<Action> gateAction = GateCommand.opening(ensemble).flatMap(Action::named);
+        List<Action> otherActions = new ArrayList<>(List.of(Action.RECONCILE));
         if (ensemble.requests().paused().isPresent()) {
-            others.add(Action.RESUME);
+            otherActions.add(Action.RESUME);
         } else if (!ensemble.pausedBySpec()) {
-            others.add(Action.PAUSE);
+            otherActions.add(Action.PAUSE);
         }
         if (ensemble.status().backup() != null && !ensemble.status().isTrue(EnsembleStatus.STOPPED)) {
-            others.add(Action.BACKUP);
+            otherActions.add(Action.BACKUP);
         }
-        opening.ifPresent(others::remove);
+        gateAction.ifPresent(otherActions::remove);
         return new Controls(
-                opening.map(action -> Button.of(action, ensemble)).orElse(null),
-                others.stream().map(action -> Button.of(action, ensemble)).toList(),
+                gateAction.map(action -> Button.of(action, ensemble)).orElse(null),
+                otherActions.stream().map(action -> Button.of(action, ensemble)).toList(),
                 outcome);
     }
 }

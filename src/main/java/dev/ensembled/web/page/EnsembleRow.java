@@ -51,12 +51,12 @@ public record EnsembleRow(
     }
 
     private static EnsembleRow unknown(EnsembleId id, String failure) {
-        boolean fails = !failure.isEmpty();
+        boolean isFailing = !failure.isEmpty();
         return new EnsembleRow(
                 id,
-                fails ? EnsembleState.FAILING : EnsembleState.PENDING,
+                isFailing ? EnsembleState.FAILING : EnsembleState.PENDING,
                 "",
-                fails ? "Reconciliation failed: " + SafeText.of(failure) : "not observed yet",
+                isFailing ? "Reconciliation failed: " + SafeText.of(failure) : "not observed yet",
                 "",
                 "",
                 "",

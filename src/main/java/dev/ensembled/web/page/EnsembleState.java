@@ -13,9 +13,9 @@ public enum EnsembleState {
     STALLED("Stalled"),
     /** The user must make a decision, or the ensemble's file was not accepted. */
     HELD("Held"),
-    /** Reconciliation fails, so the current state is unknown. */
+    /** Reconciliation is failing, so the current state is unknown. */
     FAILING("Failing"),
-    /** The ensemble waits for something other than its servers, and may continue without user action. */
+    /** The ensemble is waiting for something other than its servers, and may continue without user action. */
     WAITING("Waiting"),
     /** A rollout is taking a step, or waiting for the servers between two steps. */
     ROLLING("Rolling"),
@@ -30,25 +30,26 @@ public enum EnsembleState {
         this.text = text;
     }
 
-    static EnsembleState of(Summary summary, boolean fileHeld, boolean fails) {
-        if (fails && summary.state() != Summary.State.STALLED && summary.state() != Summary.State.HELD) {
+    static EnsembleState of(Summary summary, boolean hasSourceProblem, boolean isFailing) {
+        if (isFailing && summary.state() != Summary.State.STALLED && summary.state() != Summary.State.HELD) {
             return FAILING;
         }
         EnsembleState state =
                 switch (summary.state()) {
                     case STALLED -> STALLED;
                     case HELD -> HELD;
-                    case WAITING -> waitsForServers(summary.gate()) ? ROLLING : WAITING;
+                    case WAITING -> isWaitingForServers(summary.gate()) ? ROLLING : WAITING;
                     case ROLLING -> ROLLING;
                     case PENDING -> PENDING;
                     case SETTLED -> SETTLED;
                     case STOPPED -> STOPPED;
                 };
-        return fileHeld && state != STALLED ? HELD : state;
+        return hasSourceProblem && state != STALLED ? HELD : state;
     }
 
-    private static boolean waitsForServers(Optional<Gate> gate) {
-        return gate.filter(closed -> closed.waitsFor() == WaitsFor.SERVERS).isPresent();
+    private static boolean isWaitingForServers(Optional<Gate> gate) {
+        return gate.filter(closedGate -> closedGate.waitsFor() == WaitsFor.SERVERS)
+                .isPresent();
     }
 
     /** Returns the state with this key; empty if there is none. */

@@ -65,7 +65,7 @@ public record EnsembleView(
             EnsembleRow row, ReconcileCycle.Result result, String options, List<HistoryView> history, Instant now) {
         StoredEnsemble ensemble = result.ensemble();
         Summary summary = Summary.of(ensemble);
-        Optional<Condition> tolerant = ensemble.status()
+        Optional<Condition> faultTolerance = ensemble.status()
                 .condition(FaultTolerance.CONDITION)
                 .filter(condition -> !FaultTolerance.Reason.isRisk(condition.reason()));
         return new EnsembleView(
@@ -84,7 +84,7 @@ public record EnsembleView(
                         .map(Condition::message)
                         .map(SafeText::of)
                         .orElse(""),
-                tolerant.map(Condition::message).map(SafeText::of).orElse(""),
+                faultTolerance.map(Condition::message).map(SafeText::of).orElse(""),
                 BackupSummary.of(result.status(), now).orElse(""),
                 history);
     }

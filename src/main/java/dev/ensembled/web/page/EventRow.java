@@ -17,12 +17,12 @@ public record EventRow(String at, boolean warning, String reason, String message
 
     /** Returns the latest events, newest first. */
     public static List<EventRow> of(List<Published> published) {
-        List<EventRow> newest =
+        List<EventRow> rows =
                 new ArrayList<>(published.subList(Math.max(0, published.size() - MAX_EVENTS), published.size()).stream()
                         .map(EventRow::of)
                         .toList());
-        Collections.reverse(newest);
-        return newest;
+        Collections.reverse(rows);
+        return rows;
     }
 
     private static EventRow of(Published published) {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A closed gate, or a removal that waits for confirmation. Missing values are empty strings.
+ * A closed gate, or a removal that is waiting for confirmation. Missing values are empty strings.
  *
  * @param name the name of the gate; empty for a removal
  * @param since when the gate closed, in RFC 3339
@@ -43,13 +43,13 @@ public record GateView(
     }
 
     private static GateView of(Gate gate, Summary summary, String reason, String command) {
-        boolean byTime = gate == Gate.WINDOW || gate == Gate.SOAK || gate == Gate.SETTLE;
+        boolean isTimeBased = gate == Gate.WINDOW || gate == Gate.SOAK || gate == Gate.SETTLE;
         return new GateView(
                 gate.toString(),
                 summary.state() == Summary.State.STALLED,
                 reason,
                 Optional.ofNullable(summary.since()).orElse(""),
-                byTime ? "the clock" : gate.waitsFor().name().toLowerCase(Locale.ROOT),
+                isTimeBased ? "the clock" : gate.waitsFor().name().toLowerCase(Locale.ROOT),
                 gate.opensWhen().orElse(""),
                 gate.whatToDo().orElse(""),
                 command,

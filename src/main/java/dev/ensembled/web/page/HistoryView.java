@@ -26,13 +26,13 @@ public record HistoryView(
         String commit, long generation, String begun, String end, String state, List<Line> lines, ChangesView changes) {
 
     /** The same as the default of {@code ensembled history}. */
-    private static final int COMMITS = 10;
+    private static final int MAX_COMMITS = 10;
 
     /** One line of the history. The time is in RFC 3339, and the kind is a CSS class. */
     public record Line(String at, String kind, String what, String role, String took, String why) {
         static Line of(HistoryEntry entry) {
             return new Line(
-                    seconds(entry.at()),
+                    formatTime(entry.at()),
                     entry.kind().name().toLowerCase(Locale.ROOT),
                     entry.what(),
                     entry.role(),
@@ -43,24 +43,25 @@ public record HistoryView(
 
     /** Returns the latest commits, newest first. */
     static List<HistoryView> of(History history, Instant now) {
-        List<RecordedCommit> all = history.commits();
-        List<RecordedCommit> newest = new ArrayList<>(all.subList(Math.max(0, all.size() - COMMITS), all.size()));
-        Collections.reverse(newest);
-        return newest.stream().map(commit -> of(commit, now)).toList();
+        List<RecordedCommit> allCommits = history.commits();
+        List<RecordedCommit> recentCommits =
+                new ArrayList<>(allCommits.subList(Math.max(0, allCommits.size() - MAX_COMMITS), allCommits.size()));
+        Collections.reverse(recentCommits);
+        return recentCommits.stream().map(commit -> of(commit, now)).toList();
     }
 
     private static HistoryView of(RecordedCommit commit, Instant now) {
         return new HistoryView(
                 EnsembleRow.shortened(SafeText.of(commit.commit())),
                 commit.generation(),
-                seconds(commit.begun()),
-                end(commit),
-                state(commit),
+                formatTime(commit.begun()),
+                describeOutcome(commit),
+                cssClass(commit),
                 HistoryEntry.of(commit, now).stream().map(Line::of).collect(Collectors.toList()),
                 ChangesView.of(commit).orElse(null));
     }
 
-    private static String state(RecordedCommit commit) {
+    private static String cssClass(RecordedCommit commit) {
         return commit.done() != null
                 ? "done"
                 : commit.openHold()
@@ -68,7 +69,7 @@ public record HistoryView(
                         .orElse("open");
     }
 
-    private static String end(RecordedCommit commit) {
+    private static String describeOutcome(RecordedCommit commit) {
         return commit.done() != null
                 ? "done in " + Age.of(Duration.between(commit.begun(), commit.done()))
                 : commit.openHold()
@@ -76,7 +77,7 @@ public record HistoryView(
                         .orElse("not done");
     }
 
-    private static String seconds(Instant time) {
+    private static String formatTime(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * The model of the overview page.
  *
  * @param query the filter, by text or by state
- * @param counts the number of ensembles in each state that has any, ignoring the filter
+ * @param counts the number of ensembles per state, ignoring the filter; states without ensembles are omitted
  * @param rows one page of the matching ensembles
  * @param atRisk the number of ensembles that have a finding, ignoring the filter
  * @param matches the number of matching ensembles on all pages
@@ -75,27 +75,28 @@ public record Overview(
     /**
      * Returns the overview.
      *
-     * @param all the rows of all ensembles, in any order
+     * @param allRows the rows of all ensembles, in any order
      */
-    public static Overview of(Query query, List<EnsembleRow> all, List<EnsembleView> rolls, List<SourceView> sources) {
-        List<EnsembleRow> matching = all.stream()
+    public static Overview of(
+            Query query, List<EnsembleRow> allRows, List<EnsembleView> rolls, List<SourceView> sources) {
+        List<EnsembleRow> matchingRows = allRows.stream()
                 .filter(query::matches)
                 .sorted(EnsembleRow.MOST_URGENT_FIRST)
                 .toList();
-        int pages = Math.max(1, (matching.size() + ROWS - 1) / ROWS);
+        int pages = Math.max(1, (matchingRows.size() + ROWS - 1) / ROWS);
         int page = Math.min(query.page(), pages);
-        Map<EnsembleState, Long> numbers =
-                all.stream().collect(Collectors.groupingBy(EnsembleRow::state, Collectors.counting()));
+        Map<EnsembleState, Long> countsByState =
+                allRows.stream().collect(Collectors.groupingBy(EnsembleRow::state, Collectors.counting()));
         return new Overview(
                 query,
                 Arrays.stream(EnsembleState.values())
-                        .filter(numbers::containsKey)
-                        .map(state -> new Count(state, numbers.get(state)))
+                        .filter(countsByState::containsKey)
+                        .map(state -> new Count(state, countsByState.get(state)))
                         .toList(),
-                matching.subList((page - 1) * ROWS, Math.min(page * ROWS, matching.size())),
-                all.size(),
-                all.stream().filter(EnsembleRow::atRisk).count(),
-                matching.size(),
+                matchingRows.subList((page - 1) * ROWS, Math.min(page * ROWS, matchingRows.size())),
+                allRows.size(),
+                allRows.stream().filter(EnsembleRow::atRisk).count(),
+                matchingRows.size(),
                 page,
                 pages,
                 rolls,
@@ -109,16 +110,16 @@ public record Overview(
 
     /** A one-sentence summary, for the page title and for screen readers. */
     public String headline() {
-        long urgent = counts.stream()
+        long urgentCount = counts.stream()
                 .filter(count -> count.state().needsUserAction())
                 .mapToLong(Count::number)
                 .sum();
-        String all = total == 1 ? "1 ensemble" : total + " ensembles";
+        String totalText = total == 1 ? "1 ensemble" : total + " ensembles";
         String risks = atRisk == 0 ? "" : ", " + atRisk + " at risk";
-        if (urgent == 0) {
-            return all + (atRisk == 0 ? ", none needs action" : risks);
+        if (urgentCount == 0) {
+            return totalText + (atRisk == 0 ? ", none needs action" : risks);
         }
-        return urgent + " of " + all + (urgent == 1 ? " needs action" : " need action") + risks;
+        return urgentCount + " of " + totalText + (urgentCount == 1 ? " needs action" : " need action") + risks;
     }
 
     /** The URL of the previous page; empty on the first page. */

@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * One step in the timeline of a rollout.
  *
- * @param what the action, or the gate that is waited for
+ * @param what the action, or the gate that the rollout is waiting for
  * @param detail the affected role, the duration, or the reason for waiting; may be empty
  */
 public record RollStep(Progress progress, String what, String detail) {

@@ -19,21 +19,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The remaining steps of a rollout, forecast from the latest observation without querying the platform. There is no
- * outlook while objects are pending, because only the platform knows which revision the instances will get.
+ * The remaining steps of a rollout, forecast from the latest observation without querying the platform. No forecast is
+ * possible while objects are pending, because only the platform knows which revision the instances will get.
  *
  * @param steps the steps, including those behind a gate that a user or a controller must open
  */
 record RolloutForecast(List<ForecastStep> steps, Ending ending) {
-    /** Returns the outlook; empty if no forecast is possible. */
+    /** Returns the forecast; empty if no forecast is possible. */
     static Optional<RolloutForecast> of(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
         Observed observed = result.observed();
-        boolean applied = observed.objects().stream().noneMatch(ObjectState::isPending);
+        boolean allApplied = observed.objects().stream().noneMatch(ObjectState::isPending);
         try {
             return observed.revisions()
                     .desired()
-                    .filter(wanted -> applied)
-                    .map(wanted -> of(restarted(commit), result.ensemble(), observed, wanted, now));
+                    .filter(desiredRevision -> allApplied)
+                    .map(desiredRevision ->
+                            of(findRestartingMembers(commit), result.ensemble(), observed, desiredRevision, now));
         } catch (RuntimeException e) {
             // The forecast's model does not cover every state of an ensemble. The timeline then stops at the current
             // step.
@@ -42,19 +43,23 @@ record RolloutForecast(List<ForecastStep> steps, Ending ending) {
     }
 
     private static RolloutForecast of(
-            Set<Integer> restarted, StoredEnsemble accepted, Observed observed, Revision wanted, Instant now) {
-        Observed recovered = Forecast.assumingReturn(accepted, observed, wanted, restarted, now);
-        Forecast forecast = Forecast.of(accepted, recovered, wanted, now);
+            Set<Integer> restartingMembers,
+            StoredEnsemble ensemble,
+            Observed observed,
+            Revision desiredRevision,
+            Instant now) {
+        Observed recoveredState = Forecast.assumingReturn(ensemble, observed, desiredRevision, restartingMembers, now);
+        Forecast forecast = Forecast.of(ensemble, recoveredState, desiredRevision, now);
         // The PDB allows no disruption while a member is down, so forecast beyond that gate too
-        Optional<Continuation> continuation = Continuation.of(forecast, accepted, recovered, wanted, now);
+        Optional<Continuation> continuation = Continuation.of(forecast, ensemble, recoveredState, desiredRevision, now);
         List<ForecastStep> steps = new ArrayList<>(forecast.steps());
-        continuation.ifPresent(more -> steps.addAll(more.steps()));
+        continuation.ifPresent(remainder -> steps.addAll(remainder.steps()));
         return new RolloutForecast(
                 List.copyOf(steps), continuation.map(Continuation::ending).orElse(forecast.ending()));
     }
 
     /** The members that this rollout restarted and that are not back yet. */
-    private static Set<Integer> restarted(RecordedCommit commit) {
+    private static Set<Integer> findRestartingMembers(RecordedCommit commit) {
         return commit.steps().stream()
                 .filter(step -> step.state() == RecordedStep.State.Running)
                 .map(RecordedStep::member)

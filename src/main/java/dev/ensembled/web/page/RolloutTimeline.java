@@ -38,27 +38,27 @@ public record RolloutTimeline(
     private static final int MAX_DONE_STEPS = 24;
 
     static RolloutTimeline of(ReconcileCycle.Result result, Summary summary, Instant now) {
-        Optional<RecordedCommit> newest = result.history().newest();
-        if (newest.isEmpty()) {
+        Optional<RecordedCommit> latestCommit = result.history().newest();
+        if (latestCommit.isEmpty()) {
             return NONE;
         }
-        RecordedCommit commit = newest.get();
+        RecordedCommit commit = latestCommit.get();
         boolean active = commit.done() == null && !result.decision().isDone();
-        List<RecordedStep> taken = commit.steps().stream()
+        List<RecordedStep> completedSteps = commit.steps().stream()
                 .filter(step -> commit.done() == null || !step.startedAt().isAfter(commit.done()))
                 .filter(step -> step.state() != RecordedStep.State.Running)
                 .toList();
-        int earlier = Math.max(0, taken.size() - MAX_DONE_STEPS);
+        int earlier = Math.max(0, completedSteps.size() - MAX_DONE_STEPS);
         List<RollStep> steps = new ArrayList<>();
-        taken.subList(earlier, taken.size()).forEach(step -> steps.add(done(step)));
+        completedSteps.subList(earlier, completedSteps.size()).forEach(step -> steps.add(toCompletedStep(step)));
         if (active) {
-            steps.addAll(now(commit, result, summary));
-            steps.addAll(next(commit, result, now));
+            steps.addAll(currentSteps(commit, result, summary));
+            steps.addAll(forecastSteps(commit, result, now));
         }
         return new RolloutTimeline(
                 EnsembleRow.shortened(SafeText.of(commit.commit())),
                 active,
-                end(commit),
+                describeOutcome(commit),
                 earlier,
                 List.copyOf(steps),
                 ChangesView.of(commit).orElse(null));
@@ -69,37 +69,38 @@ public record RolloutTimeline(
         return steps.isEmpty();
     }
 
-    private static String end(RecordedCommit commit) {
+    private static String describeOutcome(RecordedCommit commit) {
         return commit.done() == null ? "" : "done in " + Age.of(Duration.between(commit.begun(), commit.done()));
     }
 
-    private static RollStep done(RecordedStep step) {
-        String took = step.instance() == null ? "" : step.took().map(Age::of).orElse("");
+    private static RollStep toCompletedStep(RecordedStep step) {
+        String duration =
+                step.instance() == null ? "" : step.took().map(Age::of).orElse("");
         String role = Objects.requireNonNullElse(step.role(), "");
-        return new RollStep(Progress.DONE, SafeText.of(step.step()), joined(role, took));
+        return new RollStep(Progress.DONE, SafeText.of(step.step()), joinDetails(role, duration));
     }
 
-    private static String joined(String first, String second) {
+    private static String joinDetails(String first, String second) {
         return first.isEmpty() || second.isEmpty() ? first + second : first + ", " + second;
     }
 
     /** The running steps, or else the closed gate, or else the last step of the cycle. */
-    private static List<RollStep> now(RecordedCommit commit, ReconcileCycle.Result result, Summary summary) {
+    private static List<RollStep> currentSteps(RecordedCommit commit, ReconcileCycle.Result result, Summary summary) {
         String gateName = summary.gate().map(Object::toString).orElse("");
-        boolean held = summary.gate()
+        boolean isHeld = summary.gate()
                         .filter(gate -> gate.waitsFor() != WaitsFor.SERVERS)
                         .isPresent()
                 || result.stalled();
-        Progress progress = held ? Progress.HELD : Progress.NOW;
-        List<RollStep> running = commit.steps().stream()
+        Progress progress = isHeld ? Progress.HELD : Progress.NOW;
+        List<RollStep> runningSteps = commit.steps().stream()
                 .filter(step -> step.state() == RecordedStep.State.Running)
                 .map(step -> new RollStep(
                         progress,
                         SafeText.of(step.step()),
-                        joined(Objects.requireNonNullElse(step.role(), ""), gateName)))
+                        joinDetails(Objects.requireNonNullElse(step.role(), ""), gateName)))
                 .toList();
-        if (!running.isEmpty()) {
-            return running;
+        if (!runningSteps.isEmpty()) {
+            return runningSteps;
         }
         if (!gateName.isEmpty()) {
             return List.of(new RollStep(progress, "wait: " + gateName, ""));
@@ -110,25 +111,25 @@ public record RolloutTimeline(
                 .orElse(List.of());
     }
 
-    private static List<RollStep> next(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
+    private static List<RollStep> forecastSteps(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
         return RolloutForecast.of(commit, result, now)
-                .map(outlook -> next(outlook, result))
+                .map(forecast -> forecastSteps(forecast, result))
                 .orElse(List.of());
     }
 
-    private static List<RollStep> next(RolloutForecast outlook, ReconcileCycle.Result result) {
-        List<RollStep> next = new ArrayList<>();
-        outlook.steps().stream()
+    private static List<RollStep> forecastSteps(RolloutForecast forecast, ReconcileCycle.Result result) {
+        List<RollStep> upcomingSteps = new ArrayList<>();
+        forecast.steps().stream()
                 .filter(step -> step.step().kind() != StepKind.RunningSanityTest)
                 .filter(step -> !wasJustTaken(step, result))
-                .forEach(step -> next.add(new RollStep(
+                .forEach(step -> upcomingSteps.add(new RollStep(
                         Progress.NEXT,
                         SafeText.of(step.step().describe()),
                         step.role()
                                 .map(role -> role.name().toLowerCase(Locale.ROOT))
                                 .orElse(""))));
-        outlook.ending().accept(new EndOfLine(next.isEmpty())).ifPresent(next::add);
-        return next;
+        forecast.ending().accept(new EndOfLine(upcomingSteps.isEmpty())).ifPresent(upcomingSteps::add);
+        return upcomingSteps;
     }
 
     /**
@@ -145,23 +146,23 @@ public record RolloutTimeline(
     /** The last element of the timeline. Omitted if it would only repeat the currently closed gate. */
     private record EndOfLine(boolean nothingBefore) implements Ending.Visitor<Optional<RollStep>> {
         @Override
-        public Optional<RollStep> visit(Ending.Done ending) {
+        public Optional<RollStep> visit(Ending.Done outcome) {
             return Optional.of(new RollStep(Progress.END, "settled", ""));
         }
 
         @Override
-        public Optional<RollStep> visit(Ending.Refused ending) {
+        public Optional<RollStep> visit(Ending.Refused outcome) {
             return Optional.empty();
         }
 
         @Override
-        public Optional<RollStep> visit(Ending.Held ending) {
+        public Optional<RollStep> visit(Ending.Held outcome) {
             return nothingBefore
                     ? Optional.empty()
                     : Optional.of(new RollStep(
                             Progress.END,
-                            "wait: " + ending.gate(),
-                            "for " + ending.gate().waitsFor()));
+                            "wait: " + outcome.gate(),
+                            "for " + outcome.gate().waitsFor()));
         }
     }
 }

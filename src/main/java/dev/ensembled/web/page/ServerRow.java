@@ -42,7 +42,7 @@ public record ServerRow(
 
     private static ServerRow of(MemberStatus status, ReconcileCycle.Result result) {
         Optional<Member> member = result.observed().members().stream()
-                .filter(each -> each.id() == status.id())
+                .filter(candidate -> candidate.id() == status.id())
                 .findFirst();
         Optional<Instance> instance = member.flatMap(Member::instance);
         boolean outdated = instance.isPresent()
@@ -54,44 +54,47 @@ public record ServerRow(
                         .isPresent();
         return new ServerRow(
                 status.id(),
-                text(status.name()),
-                text(status.role()),
+                sanitize(status.name()),
+                sanitize(status.role()),
                 member.filter(Member::serves).isPresent(),
                 Boolean.TRUE.equals(status.ready()),
-                text(status.revision()),
+                sanitize(status.revision()),
                 outdated,
-                text(status.zxid()),
-                text(status.since()),
-                text(instance.flatMap(Instance::location).orElse("")),
-                text(instance.flatMap(Instance::zone).orElse("")),
-                member.filter(each -> !MemberStatus.STOPPED.equals(status.role()))
-                                .map(ServerRow::trouble)
+                sanitize(status.zxid()),
+                sanitize(status.since()),
+                sanitize(instance.flatMap(Instance::location).orElse("")),
+                sanitize(instance.flatMap(Instance::zone).orElse("")),
+                member.filter(candidate -> !MemberStatus.STOPPED.equals(status.role()))
+                                .map(ServerRow::describeProblem)
                                 .orElse("")
                         + drift(status));
     }
 
-    private static String trouble(Member member) {
+    private static String describeProblem(Member member) {
         if (member.serves()) {
             return "";
         }
-        String platform = member.instance()
+        String platformDetail = member.instance()
                 .map(instance -> (instance.reason() + " " + instance.message()).strip())
                 .orElse("");
         // A restarting server is not expected to respond. If it takes too long, the rollout's reason says so.
-        boolean restarts = member.instance()
+        boolean isRestarting = member.instance()
                 .filter(instance -> instance.starting() || instance.phase() == Instance.Phase.TERMINATING)
                 .isPresent();
-        String server = restarts && member.server().isUnknown()
+        String serverDetail = isRestarting && member.server().isUnknown()
                 ? "no answer while it restarts"
                 : member.server().detail();
-        return SafeText.of(platform.isEmpty() || server.isEmpty() ? platform + server : platform + "; " + server);
+        return SafeText.of(
+                platformDetail.isEmpty() || serverDetail.isEmpty()
+                        ? platformDetail + serverDetail
+                        : platformDetail + "; " + serverDetail);
     }
 
     private static String drift(MemberStatus status) {
         return status.drift() == null ? "" : SafeText.of(status.drift());
     }
 
-    private static String text(String value) {
+    private static String sanitize(String value) {
         return SafeText.of(value);
     }
 

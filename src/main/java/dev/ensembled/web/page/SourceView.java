@@ -15,10 +15,10 @@ import java.util.Optional;
  * @param kind the kind of reference that is followed, such as branch
  * @param commit the id of the last commit that was read
  * @param stored whether all specs of that commit have been stored
- * @param fetchFailure why fetches fail
+ * @param fetchFailure why fetches are failing
  * @param violations the validation errors, at most {@value #MAX_LISTED}
  * @param hidden the number of validation errors that are not shown
- * @param unsynced a line for each ensemble that does not follow its file
+ * @param unsynced a line for each ensemble that is out of sync with its file
  */
 public record SourceView(
         String title,
@@ -78,10 +78,10 @@ public record SourceView(
                 commit.map(GitState.Commit::id).orElse(""),
                 SafeText.of(commit.map(GitState.Commit::message).orElse("")),
                 commit.flatMap(GitState.Commit::signer).orElse(""),
-                commit.map(last -> last.time().toString()).orElse(""),
+                commit.map(lastCommit -> lastCommit.time().toString()).orElse(""),
                 commit.map(GitState.Commit::id).equals(git.storedCommit()),
-                time(git.lastSuccess()),
-                time(git.lastAttempt()),
+                formatTime(git.lastSuccess()),
+                formatTime(git.lastAttempt()),
                 git.failuresInARow(),
                 git.fetchFailure().map(Trouble::of).orElse(null),
                 git.storeFailure().map(Trouble::of).orElse(null),
@@ -92,7 +92,7 @@ public record SourceView(
                 git.ensembles().size());
     }
 
-    private static String time(Optional<Instant> time) {
+    private static String formatTime(Optional<Instant> time) {
         return time.map(Instant::toString).orElse("");
     }
 
@@ -129,8 +129,8 @@ public record SourceView(
     public String firstViolation() {
         return violations.stream()
                 .findFirst()
-                .map(first ->
-                        first.at() + ": " + (first.field().isEmpty() ? "" : first.field() + ": ") + first.message())
+                .map(violation -> violation.at() + ": " + (violation.field().isEmpty() ? "" : violation.field() + ": ")
+                        + violation.message())
                 .orElse("");
     }
 

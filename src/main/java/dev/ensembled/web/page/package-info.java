@@ -1,2 +1,2 @@
-/** The view models that the templates render. Pure. */
+/** The view models that the templates render. */
 package dev.ensembled.web.page;

@@ -19,10 +19,10 @@ public final class LoginSession {
 
     private final String id;
     private final String formToken;
-    private final AuthenticatedUser person;
+    private final AuthenticatedUser user;
     private final Instant createdAt;
     private final Map<EnsembleId, Permission> permissions = new ConcurrentHashMap<>();
-    private volatile Instant used;
+    private volatile Instant lastUsedAt;
     private volatile Outcome outcome;
 
     private record Permission(boolean allowed, Instant checkedAt) {
@@ -33,12 +33,12 @@ public final class LoginSession {
 
     private record Outcome(EnsembleId ensemble, String text, Instant at) {}
 
-    LoginSession(String id, String formToken, AuthenticatedUser person, Instant now) {
+    LoginSession(String id, String formToken, AuthenticatedUser user, Instant now) {
         this.id = id;
         this.formToken = formToken;
-        this.person = person;
+        this.user = user;
         this.createdAt = now;
-        this.used = now;
+        this.lastUsedAt = now;
     }
 
     /** The secret session id, which the cookie holds. */
@@ -52,7 +52,7 @@ public final class LoginSession {
     }
 
     public AuthenticatedUser person() {
-        return person;
+        return user;
     }
 
     /** Whether a submitted CSRF token belongs to this session. */
@@ -63,17 +63,17 @@ public final class LoginSession {
     }
 
     /**
-     * Whether the user may make requests for an ensemble. The platform's answer is cached briefly.
+     * Whether the user may make requests for an ensemble. The result is cached briefly.
      *
      * @throws dev.ensembled.client.TargetException if the permission cannot be checked now
      */
     public boolean mayRequest(EnsembleId ensemble, Instant now) {
-        Permission cached = permissions.get(ensemble);
-        if (cached != null && cached.isFresh(now)) {
-            return cached.allowed();
+        Permission cachedPermission = permissions.get(ensemble);
+        if (cachedPermission != null && cachedPermission.isFresh(now)) {
+            return cachedPermission.allowed();
         }
         permissions.values().removeIf(permission -> !permission.isFresh(now));
-        boolean allowed = person.mayRequest(ensemble);
+        boolean allowed = user.mayRequest(ensemble);
         permissions.put(ensemble, new Permission(allowed, now));
         return allowed;
     }
@@ -86,20 +86,21 @@ public final class LoginSession {
     /** Returns the result of the last request for an ensemble, if it is recent. */
     public Optional<String> outcome(EnsembleId ensemble, Instant now) {
         return Optional.ofNullable(outcome)
-                .filter(last -> last.ensemble().equals(ensemble))
-                .filter(last -> now.isBefore(last.at().plus(OUTCOME_TTL)))
+                .filter(lastOutcome -> lastOutcome.ensemble().equals(ensemble))
+                .filter(lastOutcome -> now.isBefore(lastOutcome.at().plus(OUTCOME_TTL)))
                 .map(Outcome::text);
     }
 
-    void use(Instant now) {
-        used = now;
+    void touch(Instant now) {
+        lastUsedAt = now;
     }
 
-    Instant used() {
-        return used;
+    Instant lastUsedAt() {
+        return lastUsedAt;
     }
 
     boolean isExpired(Instant now) {
-        return !now.isBefore(createdAt.plus(Sessions.MAX_LIFETIME)) || !now.isBefore(used.plus(Sessions.IDLE_TIMEOUT));
+        return !now.isBefore(createdAt.plus(Sessions.MAX_LIFETIME))
+                || !now.isBefore(lastUsedAt.plus(Sessions.IDLE_TIMEOUT));
     }
 }

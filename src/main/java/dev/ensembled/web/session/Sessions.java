@@ -33,15 +33,15 @@ public final class Sessions {
     }
 
     /** Begins a session. */
-    public synchronized LoginSession begin(AuthenticatedUser person) {
+    public synchronized LoginSession begin(AuthenticatedUser user) {
         Instant now = clock.instant();
         endOld();
         if (sessions.size() >= MAX_SESSIONS) {
             sessions.values().stream()
-                    .min(Comparator.comparing(LoginSession::used))
+                    .min(Comparator.comparing(LoginSession::lastUsedAt))
                     .ifPresent(this::end);
         }
-        LoginSession session = new LoginSession(secret(), secret(), person, now);
+        LoginSession session = new LoginSession(generateSecret(), generateSecret(), user, now);
         sessions.put(session.id(), session);
         return session;
     }
@@ -53,11 +53,11 @@ public final class Sessions {
      */
     public synchronized Optional<LoginSession> find(String id, boolean userInitiated) {
         endOld();
-        Optional<LoginSession> found = Optional.ofNullable(sessions.get(id));
+        Optional<LoginSession> match = Optional.ofNullable(sessions.get(id));
         if (userInitiated) {
-            found.ifPresent(session -> session.use(clock.instant()));
+            match.ifPresent(session -> session.touch(clock.instant()));
         }
-        return found;
+        return match;
     }
 
     /** Ends a session, and discards the user's token. */
@@ -75,7 +75,7 @@ public final class Sessions {
                 .forEach(this::end);
     }
 
-    private String secret() {
+    private String generateSecret() {
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

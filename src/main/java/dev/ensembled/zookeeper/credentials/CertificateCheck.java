@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param storesTitle the name of the stores' Secret, for messages
  */
 record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, String storesTitle, Instant now) {
-    private static final String TRUST_BOTH = "put both the old and the new CA into " + CertificateSecret.AUTHORITIES
-            + ", and ensembled changes over safely (docs/tls.md#change-the-ca)";
+    private static final String TRUST_BOTH_HINT = "put both the old and the new CA into "
+            + CertificateSecret.AUTHORITIES + ", and ensembled changes over safely (docs/tls.md#change-the-ca)";
 
     /**
      * Returns what is wrong with the certificate, phrased to follow the Secret's name; empty if it is usable.
@@ -30,10 +30,10 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
     Optional<String> problem(CertificateUse use, ClientTls port) throws UnusableCertificateException {
         certificate.check(now);
         return switch (use) {
-            case QUORUM -> quorumProblem();
+            case QUORUM -> checkQuorumUse();
             case CLIENT -> {
-                Optional<String> unfit = unfit(port);
-                yield lostNames().or(() -> unfit).or(() -> lostAuthority(port));
+                Optional<String> portProblem = checkPortSettings(port);
+                yield checkNamesRetained().or(() -> portProblem).or(() -> checkCaOverlap(port));
             }
         };
     }
@@ -42,22 +42,26 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
      * Returns why the certificate does not suit the client port's settings, phrased to follow the Secret's name; empty
      * if it does.
      */
-    Optional<String> unfit(ClientTls port) throws UnusableCertificateException {
+    Optional<String> checkPortSettings(ClientTls port) throws UnusableCertificateException {
         if (port.authentication() != Authentication.None) {
             certificate.requireAuthorities();
         }
-        return problemAsClient(port);
+        return checkClientUse(port);
     }
 
-    /** Clients that verify a name that the new certificate lacks could no longer connect. */
-    private Optional<String> lostNames() {
-        Set<String> lost = new TreeSet<>(stores.map(CertificateSecret::names).orElse(Set.of()));
-        lost.removeAll(certificate.names());
-        return lost.isEmpty()
+    /**
+     * The new certificate must keep all current names, or clients that verify a dropped name could no longer connect.
+     */
+    private Optional<String> checkNamesRetained() {
+        Set<String> missingNames =
+                new TreeSet<>(stores.map(CertificateSecret::names).orElse(Set.of()));
+        missingNames.removeAll(certificate.names());
+        return missingNames.isEmpty()
                 ? Optional.empty()
-                : Optional.of("has a certificate without names that the present one has: " + String.join(", ", lost)
-                        + ". Clients may verify them: add them to the certificate or, if no client uses them, delete "
-                        + storesTitle);
+                : Optional.of(
+                        "has a certificate without names that the present one has: " + String.join(", ", missingNames)
+                                + ". Clients may verify them: add them to the certificate or, if no client uses them, delete "
+                                + storesTitle);
     }
 
     /**
@@ -65,34 +69,36 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
      * CA in common, no client with a certificate can connect until all servers are restarted. This check compares the
      * servers' own certificates, so it detects the problem only in the usual case that a client CA signed them.
      */
-    private Optional<String> lostAuthority(ClientTls port) {
-        return verified(CertificateUse.CLIENT, port)
+    private Optional<String> checkCaOverlap(ClientTls port) {
+        return currentIfVerified(CertificateUse.CLIENT, port)
                 .filter(current -> !isCompatibleWith(current))
                 .map(current ->
                         "has a certificate and CAs that do not go together with those that the servers use now, so that no"
-                                + " client with a certificate could connect: " + TRUST_BOTH);
+                                + " client with a certificate could connect: " + TRUST_BOTH_HINT);
     }
 
     /**
-     * Returns the servers' current certificate, if they verify certificates from its CA and a different CA signed the
-     * new one.
+     * Returns the servers' current certificate if the CA is changing: the servers verify certificates against the
+     * current CA, and a different CA signed the new certificate.
      */
     Optional<ServerCertificate> currentIfCaChanges(CertificateUse use, ClientTls port) {
-        return verified(use, port).filter(current -> !current.sharesAuthorityWith(certificate));
+        return currentIfVerified(use, port).filter(current -> !current.sharesAuthorityWith(certificate));
     }
 
-    private Optional<ServerCertificate> verified(CertificateUse use, ClientTls port) {
-        return current()
-                .filter(inUse -> use == CertificateUse.QUORUM
-                        || (port.authentication() != Authentication.None && inUse.isAcceptedBy(inUse)));
+    private Optional<ServerCertificate> currentIfVerified(CertificateUse use, ClientTls port) {
+        return currentCertificate()
+                .filter(activeCertificate -> use == CertificateUse.QUORUM
+                        || (port.authentication() != Authentication.None
+                                && activeCertificate.isAcceptedBy(activeCertificate)));
     }
 
     /**
      * Returns the servers' current certificate; empty if it has expired, because it then has to be replaced in any
      * case.
      */
-    private Optional<ServerCertificate> current() {
-        return stores.flatMap(CertificateSecret::inUse).filter(inUse -> !inUse.hasExpired(now));
+    private Optional<ServerCertificate> currentCertificate() {
+        return stores.flatMap(CertificateSecret::currentCertificate)
+                .filter(activeCertificate -> !activeCertificate.hasExpired(now));
     }
 
     /**
@@ -105,9 +111,9 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
     }
 
     /** If servers require a client certificate, ensembled presents the servers' own certificate. */
-    private Optional<String> problemAsClient(ClientTls port) {
-        boolean presented = port.required() && port.authentication() == Authentication.Need;
-        return !presented || certificate.isAcceptedBy(certificate)
+    private Optional<String> checkClientUse(ClientTls port) {
+        boolean isPresented = port.required() && port.authentication() == Authentication.Need;
+        return !isPresented || certificate.isAcceptedBy(certificate)
                 ? Optional.empty()
                 : Optional.of("has a certificate that the CAs in " + CertificateSecret.AUTHORITIES
                         + " do not accept for a client. ensembled uses it to connect to the servers, since spec.tls.client requires a"
@@ -118,13 +124,13 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
      * Until all servers have read the new certificate, servers with the old and the new one have to accept each other.
      * This is not required if the old certificate has expired: no server accepts it, and it has to be replaced.
      */
-    private Optional<String> quorumProblem() throws UnusableCertificateException {
+    private Optional<String> checkQuorumUse() throws UnusableCertificateException {
         certificate.checkAmongServers();
-        Optional<ServerCertificate> current = current();
+        Optional<ServerCertificate> current = currentCertificate();
         return current.isEmpty() || isCompatibleWith(current.get())
                 ? Optional.empty()
                 : Optional.of(
                         "has a certificate and CAs that do not go together with those that the servers use now, so that"
-                                + " a restarted server could not join the others: " + TRUST_BOTH);
+                                + " a restarted server could not join the others: " + TRUST_BOTH_HINT);
     }
 }

@@ -75,12 +75,12 @@ record CertificateSecret(Secret secret) {
                 .addToAnnotations(SOURCE, digest())
                 .endMetadata()
                 .withType("Opaque")
-                .addToData(CertificateUse.KEY_STORE, encoded(certificate.keyStore()))
+                .addToData(CertificateUse.KEY_STORE, encode(certificate.keyStore()))
                 .addToData(
                         CertificateUse.TRUST_STORE,
                         Base64.getEncoder().encodeToString(TrustStore.file(certificate.authorities())))
                 // Kept for comparisons, because a Java key store includes its creation time.
-                .addToData(AUTHORITIES, encoded(certificate.authoritiesText()))
+                .addToData(AUTHORITIES, encode(certificate.authoritiesText()))
                 .build();
     }
 
@@ -94,7 +94,7 @@ record CertificateSecret(Secret secret) {
     }
 
     /** Reads the servers' current certificate from their stores; empty if it cannot be read. */
-    static Optional<ServerCertificate> inUse(Secret stores) {
+    static Optional<ServerCertificate> currentCertificate(Secret stores) {
         try {
             return Optional.of(read(stores, CertificateUse.KEY_STORE, CertificateUse.KEY_STORE));
         } catch (UnusableCertificateException e) {
@@ -116,10 +116,11 @@ record CertificateSecret(Secret secret) {
      * may still have the previous certificate, returns the validity that ends first.
      */
     static Optional<Validity> validity(Secret stores, Instant now) {
-        return Stream.concat(own(stores), previous(stores, now)).min(Comparator.comparing(Validity::expires));
+        return Stream.concat(currentValidity(stores), previousValidity(stores, now))
+                .min(Comparator.comparing(Validity::expires));
     }
 
-    private static Stream<Validity> own(Secret stores) {
+    private static Stream<Validity> currentValidity(Secret stores) {
         try {
             return read(stores, CertificateUse.KEY_STORE, PemText::certificates).stream()
                     .limit(1)
@@ -129,7 +130,7 @@ record CertificateSecret(Secret secret) {
         }
     }
 
-    private static Stream<Validity> previous(Secret stores, Instant now) {
+    private static Stream<Validity> previousValidity(Secret stores, Instant now) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(stores.getMetadata().getAnnotations(), Map.of());
         return Stream.ofNullable(annotations.get(READ_BY))
@@ -145,37 +146,37 @@ record CertificateSecret(Secret secret) {
      */
     static TlsAccess access(Secret stores, boolean presentsCertificate) throws UnusableCertificateException {
         return new TlsAccess(
-                presented(stores) + text(stores, PREVIOUS_CERTIFICATE).orElse(""),
+                leafCertificatePem(stores) + text(stores, PREVIOUS_CERTIFICATE).orElse(""),
                 presentsCertificate ? text(stores, CertificateUse.KEY_STORE) : Optional.empty());
     }
 
     /** Returns the credentials with which servers with these stores connect to each other. */
-    static TlsAccess accessAmongServers(Secret stores) {
+    static TlsAccess quorumAccess(Secret stores) {
         return new TlsAccess(text(stores, AUTHORITIES).orElse(""), text(stores, CertificateUse.KEY_STORE));
     }
 
     /** Returns the names in the certificate that the servers present; empty if it cannot be read. */
     static Set<String> names(Secret stores) {
-        return inUse(stores).map(ServerCertificate::names).orElse(Set.of());
+        return currentCertificate(stores).map(ServerCertificate::names).orElse(Set.of());
     }
 
-    private static String presented(Secret stores) throws UnusableCertificateException {
+    private static String leafCertificatePem(Secret stores) throws UnusableCertificateException {
         return PemText.of(
                 read(stores, CertificateUse.KEY_STORE, PemText::certificates).subList(0, 1));
     }
 
     private static Optional<String> text(Secret secret, String key) {
         return value(secret, key)
-                .map(encoded -> new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII));
+                .map(base64 -> new String(Base64.getDecoder().decode(base64), StandardCharsets.US_ASCII));
     }
 
     /** Records in the new stores that servers may present the previous certificate for a while longer. */
-    static Secret replacing(Secret previous, Secret stores, Instant now) {
-        return inUse(previous)
-                .flatMap(certificate -> validity(previous, now).map(period -> new SecretBuilder(stores)
+    static Secret withPreviousCertificate(Secret previousStores, Secret stores, Instant now) {
+        return currentCertificate(previousStores)
+                .flatMap(certificate -> validity(previousStores, now).map(period -> new SecretBuilder(stores)
                         .addToData(
                                 PREVIOUS_CERTIFICATE,
-                                encoded(PemText.of(certificate.chain().subList(0, 1))))
+                                encode(PemText.of(certificate.chain().subList(0, 1))))
                         .editMetadata()
                         .addToAnnotations(PREVIOUS_VALIDITY, period.begins() + "/" + period.expires())
                         .addToAnnotations(READ_BY, now.plus(PROPAGATION_DELAY).toString())
@@ -185,12 +186,12 @@ record CertificateSecret(Secret secret) {
     }
 
     /** Returns a digest of the CAs in the stores. */
-    static String authorities(Secret stores) {
+    static String caDigest(Secret stores) {
         return Digest.of(value(stores, AUTHORITIES).orElse(""));
     }
 
     /** Returns the digest of the certificate from which the stores were built. */
-    static String source(Secret stores) {
+    static String sourceDigest(Secret stores) {
         return Objects.requireNonNullElse(stores.getMetadata().getAnnotations(), Map.<String, String>of())
                 .getOrDefault(SOURCE, "");
     }
@@ -207,19 +208,19 @@ record CertificateSecret(Secret secret) {
     }
 
     private static <T> T read(Secret secret, String key, Reader<T> reader) throws UnusableCertificateException {
-        String encoded = value(secret, key).orElseThrow(() -> new UnusableCertificateException("it has no " + key));
+        String base64 = value(secret, key).orElseThrow(() -> new UnusableCertificateException("it has no " + key));
         try {
-            return reader.read(Base64.getDecoder().decode(encoded));
+            return reader.read(Base64.getDecoder().decode(base64));
         } catch (UnusableCertificateException e) {
             throw new UnusableCertificateException(key + " " + e.getMessage(), e);
         }
     }
 
     private static Optional<String> value(Secret secret, String key) {
-        return Optional.ofNullable(secret.getData()).map(data -> data.get(key)).filter(encoded -> !encoded.isBlank());
+        return Optional.ofNullable(secret.getData()).map(data -> data.get(key)).filter(base64 -> !base64.isBlank());
     }
 
-    private static String encoded(String text) {
+    private static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 

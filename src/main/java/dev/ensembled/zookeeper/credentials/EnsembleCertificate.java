@@ -19,33 +19,34 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The certificate that one ensemble's servers have for one use. A user or cert-manager writes it to a source Secret.
+ * One of an ensemble's server certificates (quorum or client). A user or cert-manager writes it to a source Secret.
  * From that, ensembled builds a second Secret with the key and trust stores that the servers read.
  */
 record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, CertificateUse use) {
 
-    /** Whether the spec asks for this certificate. */
+    /** Whether the spec requires this certificate. */
     boolean isDesired() {
         return ServerTls.of(desired).uses(use);
     }
 
     /** Returns the state of the stores, compared with their source certificate. */
-    ObjectState storesState(boolean inUse, BooleanSupplier restarted) {
-        return new ObjectState("Secret", names().stores(use), state(inUse, restarted), List.of(), "");
+    ObjectState storesState(boolean isInUse, BooleanSupplier allRestarted) {
+        return new ObjectState("Secret", names().stores(use), state(isInUse, allRestarted), List.of(), "");
     }
 
     /**
      * Servers keep their certificate if the source Secret is deleted or gets an unusable certificate. Leftover stores
-     * that no server uses are replaced, or else the reason is reported.
+     * that no server is using count as outdated, so they are either replaced or the problem is reported.
      */
-    private State state(boolean inUse, BooleanSupplier restarted) {
+    private State state(boolean isInUse, BooleanSupplier allRestarted) {
         Optional<Secret> stores = stores();
         if (stores.isEmpty()) {
             return State.MISSING;
         }
-        return next(stores.get())
-                        .filter(source -> !inUse
-                                || (problem(source, stores).isEmpty() && !awaitsRestart(source, stores, restarted)))
+        return changedSource(stores.get())
+                        .filter(source -> !isInUse
+                                || (findProblem(source, stores).isEmpty()
+                                        && !isAwaitingRestart(source, stores, allRestarted)))
                         .isPresent()
                 ? State.OUTDATED
                 : State.CURRENT;
@@ -55,31 +56,31 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
      * A certificate from a new CA waits until every server has restarted with that CA, because only a restart proves
      * that a server trusts it.
      */
-    private boolean awaitsRestart(CertificateSecret source, Optional<Secret> stores, BooleanSupplier restarted) {
+    private boolean isAwaitingRestart(CertificateSecret source, Optional<Secret> stores, BooleanSupplier allRestarted) {
         return currentIfCaChanges(source, stores)
-                        .filter(checked(source)::isAcceptedBy)
+                        .filter(parseValidated(source)::isAcceptedBy)
                         .isPresent()
-                && !restarted.getAsBoolean();
+                && !allRestarted.getAsBoolean();
     }
 
     /**
      * Returns the stores' next content. If the servers do not trust the new certificate's CA yet, they get only the
      * CAs.
      */
-    private CertificateSecret nextStep(CertificateSecret source, Optional<Secret> stores) {
+    private CertificateSecret nextContent(CertificateSecret source, Optional<Secret> stores) {
         return currentIfCaChanges(source, stores)
-                .filter(current -> !checked(source).isAcceptedBy(current))
+                .filter(current -> !parseValidated(source).isAcceptedBy(current))
                 .map(current -> source.withKeyOf(stores.orElseThrow()))
                 .orElse(source);
     }
 
     private Optional<ServerCertificate> currentIfCaChanges(CertificateSecret source, Optional<Secret> stores) {
-        return new CertificateCheck(checked(source), stores, storesTitle(), clock.instant())
+        return new CertificateCheck(parseValidated(source), stores, storesTitle(), clock.instant())
                 .currentIfCaChanges(use, desired.spec().tls().client());
     }
 
-    /** Returns the certificate of a Secret that has passed {@link #problem}. */
-    private static ServerCertificate checked(CertificateSecret source) {
+    /** Returns the certificate of a Secret that has passed {@link #findProblem}. */
+    private static ServerCertificate parseValidated(CertificateSecret source) {
         try {
             return source.certificate();
         } catch (UnusableCertificateException e) {
@@ -88,46 +89,50 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
     }
 
     /** Returns the source certificate if it differs from the one in the stores. */
-    private Optional<CertificateSecret> next(Secret stores) {
-        return source().filter(source -> !source.digest().equals(CertificateSecret.source(stores)));
+    private Optional<CertificateSecret> changedSource(Secret stores) {
+        return source().filter(source -> !source.digest().equals(CertificateSecret.sourceDigest(stores)));
     }
 
     /** Returns the certificate that the servers use; empty if they have none. */
     Optional<CertificateInUse> inUse() {
         return stores().flatMap(stores -> CertificateSecret.validity(stores, clock.instant())
-                .map(valid -> new CertificateInUse(
-                        use.toString(), sourceTitle(), valid.begins(), valid.expires(), refusal(stores))));
+                .map(validity -> new CertificateInUse(
+                        use.toString(),
+                        sourceTitle(),
+                        validity.begins(),
+                        validity.expires(),
+                        rejectionReason(stores))));
     }
 
     /**
-     * Returns why the source certificate is rejected, or an empty string. A certificate that the spec no longer asks
-     * for is not checked.
+     * Returns why the source certificate is rejected, or an empty string. A certificate that the spec no longer
+     * requires is not checked.
      */
-    private String refusal(Secret stores) {
+    private String rejectionReason(Secret stores) {
         if (!isDesired()) {
             return "";
         }
-        Optional<CertificateSecret> next = next(stores);
-        Optional<String> refusal =
-                denial().or(() -> next.isPresent() ? problem(next.get(), Optional.of(stores)) : unfit(stores));
+        Optional<CertificateSecret> newSource = changedSource(stores);
+        Optional<String> rejection = denial().or(() ->
+                newSource.isPresent() ? findProblem(newSource.get(), Optional.of(stores)) : recheckCurrent(stores));
         // Drop the cached Secrets, so that a fix is seen immediately.
-        refusal.ifPresent(reason -> forget());
-        return refusal.orElse("");
+        rejection.ifPresent(reason -> invalidateCache());
+        return rejection.orElse("");
     }
 
     /** Checks the certificate in use again, because the spec's requirements may have become stricter. */
-    private Optional<String> unfit(Secret stores) {
+    private Optional<String> recheckCurrent(Secret stores) {
         Instant now = clock.instant();
-        return CertificateSecret.inUse(stores)
+        return CertificateSecret.currentCertificate(stores)
                 .filter(current -> use == CertificateUse.CLIENT && !current.hasExpired(now))
-                .flatMap(current -> explained(() -> new CertificateCheck(current, Optional.empty(), "", now)
-                        .unfit(desired.spec().tls().client())));
+                .flatMap(current -> describeProblem(() -> new CertificateCheck(current, Optional.empty(), "", now)
+                        .checkPortSettings(desired.spec().tls().client())));
     }
 
     /** Builds the stores from the certificate, unless they are up to date or the certificate is unusable. */
-    Outcome ensure(boolean inUse, BooleanSupplier restarted) {
-        forget();
-        if (state(inUse, restarted) == State.CURRENT) {
+    Outcome ensure(boolean isInUse, BooleanSupplier allRestarted) {
+        invalidateCache();
+        if (state(isInUse, allRestarted) == State.CURRENT) {
             return new Outcome.Applied();
         }
         Optional<String> denial = denial();
@@ -142,18 +147,20 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the Secret");
         }
         Optional<CertificateSecret> source = source();
-        Optional<Secret> current = stores.filter(secret -> inUse);
-        Optional<String> problem = source.isEmpty() ? Optional.of(missing()) : problem(source.get(), current);
+        Optional<Secret> current = stores.filter(secret -> isInUse);
+        Optional<String> problem =
+                source.isEmpty() ? Optional.of(missingSourceMessage()) : findProblem(source.get(), current);
         return problem.isPresent()
                 ? new Outcome.Blocked(Gate.CERTIFICATE, problem.get())
-                : write(nextStep(source.get(), current), stores);
+                : write(nextContent(source.get(), current), stores);
     }
 
-    private String missing() {
-        String need = isDesired()
+    private String missingSourceMessage() {
+        String requirement = isDesired()
                 ? "spec.tls." + use + " requires it"
                 : "the servers need it until TLS is turned off in each of them";
-        return sourceTitle() + " does not exist, and " + need + ": create it with " + CertificateSecret.CERTIFICATE
+        return sourceTitle() + " does not exist, and " + requirement + ": create it with "
+                + CertificateSecret.CERTIFICATE
                 + ", " + CertificateSecret.KEY + " and " + CertificateSecret.AUTHORITIES + ", for example "
                 + secrets.exampleOfCertificate();
     }
@@ -161,29 +168,30 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
     private Outcome write(CertificateSecret source, Optional<Secret> stores) {
         try {
             Secret newStores = source.stores(names(), use);
-            Outcome written = secrets.write(
+            Outcome outcome = secrets.write(
                     stores.isEmpty()
                             ? newStores
-                            : CertificateSecret.replacing(stores.get(), newStores, clock.instant()),
+                            : CertificateSecret.withPreviousCertificate(stores.get(), newStores, clock.instant()),
                     stores);
-            forget();
-            return written;
+            invalidateCache();
+            return outcome;
         } catch (UnusableCertificateException e) {
             throw new IllegalStateException("the certificate was read before", e);
         }
     }
 
     /** Returns why servers with these stores cannot use the certificate, and what to do; empty if they can. */
-    private Optional<String> problem(CertificateSecret source, Optional<Secret> currentStores) {
-        return explained(() -> new CertificateCheck(source.certificate(), currentStores, storesTitle(), clock.instant())
-                .problem(use, desired.spec().tls().client()));
+    private Optional<String> findProblem(CertificateSecret source, Optional<Secret> currentStores) {
+        return describeProblem(
+                () -> new CertificateCheck(source.certificate(), currentStores, storesTitle(), clock.instant())
+                        .problem(use, desired.spec().tls().client()));
     }
 
     private interface Check {
         Optional<String> problem() throws UnusableCertificateException;
     }
 
-    private Optional<String> explained(Check check) {
+    private Optional<String> describeProblem(Check check) {
         try {
             return check.problem().map(problem -> sourceTitle() + " " + problem);
         } catch (UnusableCertificateException e) {
@@ -214,7 +222,7 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
         return secrets.title(desired.id().namespace(), names().stores(use));
     }
 
-    private void forget() {
+    private void invalidateCache() {
         secrets.forget(desired.id().namespace(), names().certificate(use));
         secrets.forget(desired.id().namespace(), names().stores(use));
     }

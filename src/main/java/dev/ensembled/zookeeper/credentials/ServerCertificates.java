@@ -39,40 +39,41 @@ public final class ServerCertificates {
         this.clock = clock;
     }
 
-    private EnsembleCertificate of(Desired desired, CertificateUse use) {
+    private EnsembleCertificate certificateFor(Desired desired, CertificateUse use) {
         return new EnsembleCertificate(secrets, clock, desired, use);
     }
 
     /** While quorum TLS is being turned off, servers need the certificate until none of them connects with it. */
-    private List<EnsembleCertificate> needed(Desired desired, Set<CertificateUse> inUse) {
+    private List<EnsembleCertificate> requiredCertificates(Desired desired, Set<CertificateUse> activeUses) {
         return Arrays.stream(CertificateUse.values())
-                .map(use -> of(desired, use))
+                .map(use -> certificateFor(desired, use))
                 .filter(certificate -> certificate.isDesired()
-                        || (certificate.use() == CertificateUse.QUORUM && inUse.contains(CertificateUse.QUORUM)))
+                        || (certificate.use() == CertificateUse.QUORUM && activeUses.contains(CertificateUse.QUORUM)))
                 .toList();
     }
 
     /**
      * Returns the states of the required stores, compared with their certificates.
      *
-     * @param inUse the uses for which servers currently have certificates
-     * @param running the aspects of each existing server
+     * @param activeUses the uses for which servers currently have certificates
+     * @param serverAspects the aspects of each existing server
      */
     public List<ObjectState> states(
-            Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
-        return needed(desired, inUse).stream()
+            Desired desired, Set<CertificateUse> activeUses, Supplier<List<Map<String, String>>> serverAspects) {
+        return requiredCertificates(desired, activeUses).stream()
                 .map(certificate -> certificate.storesState(
-                        inUse.contains(certificate.use()), restarted(desired, certificate.use(), running)))
+                        activeUses.contains(certificate.use()),
+                        allRestartedCheck(desired, certificate.use(), serverAspects)))
                 .toList();
     }
 
     /**
-     * Returns the required certificates, in the versions that the servers use.
+     * Returns the required certificates, in the versions that the servers are using.
      *
-     * @param inUse the uses for which servers currently have certificates
+     * @param activeUses the uses for which servers currently have certificates
      */
-    public List<CertificateInUse> inUse(Desired desired, Set<CertificateUse> inUse) {
-        return needed(desired, inUse).stream()
+    public List<CertificateInUse> inUse(Desired desired, Set<CertificateUse> activeUses) {
+        return requiredCertificates(desired, activeUses).stream()
                 .flatMap(certificate -> certificate.inUse().stream())
                 .toList();
     }
@@ -80,25 +81,28 @@ public final class ServerCertificates {
     /**
      * Builds the stores from each required certificate that is usable, and returns the first failure.
      *
-     * @param inUse the uses for which servers currently have certificates
-     * @param running the aspects of each existing server
+     * @param activeUses the uses for which servers currently have certificates
+     * @param serverAspects the aspects of each existing server
      */
-    public Outcome ensure(Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
+    public Outcome ensure(
+            Desired desired, Set<CertificateUse> activeUses, Supplier<List<Map<String, String>>> serverAspects) {
         Outcome outcome = new Outcome.Applied();
-        for (EnsembleCertificate certificate : needed(desired, inUse)) {
+        for (EnsembleCertificate certificate : requiredCertificates(desired, activeUses)) {
             outcome = outcome.and(certificate.ensure(
-                    inUse.contains(certificate.use()), restarted(desired, certificate.use(), running)));
+                    activeUses.contains(certificate.use()),
+                    allRestartedCheck(desired, certificate.use(), serverAspects)));
         }
         return outcome;
     }
 
-    /** Whether every server has started with the CAs that are in its stores now. */
-    private BooleanSupplier restarted(
-            Desired desired, CertificateUse use, Supplier<List<Map<String, String>>> running) {
+    /** Returns a check of whether every server has started with the CAs that are in its stores now. */
+    private BooleanSupplier allRestartedCheck(
+            Desired desired, CertificateUse use, Supplier<List<Map<String, String>>> serverAspects) {
         return () -> {
-            String current =
+            String currentAspect =
                     withCertificates(desired, ServerTls.of(desired)).aspects().get(use.aspect());
-            return running.get().stream().allMatch(aspects -> Objects.equals(current, aspects.get(use.aspect())));
+            return serverAspects.get().stream()
+                    .allMatch(aspects -> Objects.equals(currentAspect, aspects.get(use.aspect())));
         };
     }
 
@@ -108,11 +112,11 @@ public final class ServerCertificates {
         for (CertificateUse use : CertificateUse.values()) {
             // The daemon may read only those Secrets that an ensemble needs.
             if (tls.uses(use)) {
-                Optional<Secret> stores = of(desired, use).stores();
+                Optional<Secret> stores = certificateFor(desired, use).stores();
                 if (!supportsHotReload(desired, use)) {
-                    digests.put(use, stores.map(CertificateSecret::source).orElse(""));
+                    digests.put(use, stores.map(CertificateSecret::sourceDigest).orElse(""));
                 } else if (tls.accepts(use)) {
-                    digests.put(use, stores.map(CertificateSecret::authorities).orElse(""));
+                    digests.put(use, stores.map(CertificateSecret::caDigest).orElse(""));
                 }
             }
         }
@@ -133,12 +137,12 @@ public final class ServerCertificates {
      */
     public Optional<TlsAccess> access(Desired desired) {
         Optional<ClientTls> port = Optional.ofNullable(desired.spec().tls().client());
-        Optional<Secret> stores = of(desired, CertificateUse.CLIENT).stores();
+        Optional<Secret> stores = certificateFor(desired, CertificateUse.CLIENT).stores();
         // Until it restarts, a server may require a client certificate although the spec no longer does. Never present
         // one that it would reject.
         boolean presentsCertificate = port.filter(client -> client.authentication() != Authentication.Need)
                         .isEmpty()
-                || stores.flatMap(CertificateSecret::inUse)
+                || stores.flatMap(CertificateSecret::currentCertificate)
                         .filter(certificate -> certificate.isAcceptedBy(certificate))
                         .isPresent();
         try {
@@ -159,11 +163,11 @@ public final class ServerCertificates {
                 .noneMatch(key -> "true".equals(desired.spec().config().get(key)))) {
             return Optional.empty();
         }
-        EnsembleCertificate certificate = of(desired, CertificateUse.QUORUM);
+        EnsembleCertificate certificate = certificateFor(desired, CertificateUse.QUORUM);
         Secret stores = certificate.stores().orElseThrow(() -> certificate
                 .denial()
                 .<RetryLaterException>map(denial -> new PlatformRejectionException(denial, null))
                 .orElseGet(() -> new RetryLaterException(certificate.storesTitle() + " does not exist yet")));
-        return Optional.of(CertificateSecret.accessAmongServers(stores));
+        return Optional.of(CertificateSecret.quorumAccess(stores));
     }
 }

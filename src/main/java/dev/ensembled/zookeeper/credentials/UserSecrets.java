@@ -19,9 +19,9 @@ import java.util.TreeMap;
  */
 public record UserSecrets(SecretStore secrets) {
 
-    /** Returns the users with their passwords; empty if the spec asks for none, or there is no such Secret. */
+    /** Returns the users with their passwords; empty if the spec does not enable users, or there is no such Secret. */
     public Map<String, String> passwords(Desired desired) {
-        return SaslUsers.of(desired).used() ? data(desired).orElse(Map.of()) : Map.of();
+        return SaslUsers.of(desired).used() ? readPasswords(desired).orElse(Map.of()) : Map.of();
     }
 
     /**
@@ -29,22 +29,23 @@ public record UserSecrets(SecretStore secrets) {
      * servers already have.
      *
      * @param salt a secret value that keeps guessed passwords from being checked against the fingerprint
-     * @param inUse the fingerprint of the servers' current users; empty if they have none yet
+     * @param currentFingerprint the fingerprint of the servers' current users; empty if they have none yet
      */
-    public SaslUsers of(Desired desired, String salt, Optional<String> inUse) {
+    public SaslUsers of(Desired desired, String salt, Optional<String> currentFingerprint) {
         SaslUsers desiredUsers = SaslUsers.of(desired);
         if (!desiredUsers.used()) {
             return desiredUsers;
         }
-        Map<String, String> passwords = data(desired).orElse(Map.of());
-        if (inUse.isPresent() && problem(passwords).isPresent()) {
-            return new SaslUsers(true, inUse.get());
+        Map<String, String> passwords = readPasswords(desired).orElse(Map.of());
+        if (currentFingerprint.isPresent() && problem(passwords).isPresent()) {
+            return new SaslUsers(true, currentFingerprint.get());
         }
         return new SaslUsers(
                 true,
                 passwords.isEmpty()
                         ? ""
-                        : CanonicalJson.digest(Map.of("salt", salt, "secret", uid(desired), "passwords", passwords)));
+                        : CanonicalJson.digest(
+                                Map.of("salt", salt, "secret", secretUid(desired), "passwords", passwords)));
     }
 
     /** Checks that servers can use the desired users. Bypasses the cache, because the pods read the Secret directly. */
@@ -64,10 +65,10 @@ public record UserSecrets(SecretStore secrets) {
         }
         ObjectNames names = ObjectNames.of(desired);
         Optional<String> problem = denial(desired)
-                .or(() -> problem(data(desired).orElse(Map.of()))
-                        .map(unusable -> secrets.title(names.id().namespace(), names.users()) + " " + unusable));
+                .or(() -> problem(readPasswords(desired).orElse(Map.of()))
+                        .map(reason -> secrets.title(names.id().namespace(), names.users()) + " " + reason));
         // Drop the cached Secret, so that a fix is seen immediately.
-        problem.ifPresent(unusable -> secrets.forget(names.id().namespace(), names.users()));
+        problem.ifPresent(reason -> secrets.forget(names.id().namespace(), names.users()));
         return problem;
     }
 
@@ -95,10 +96,10 @@ public record UserSecrets(SecretStore secrets) {
     }
 
     /**
-     * The UID is part of the fingerprint, so that a recreated Secret restarts the servers: one that started while the
-     * Secret was missing has no users.
+     * The UID is part of the fingerprint, so that a recreated Secret restarts the servers. A server that started while
+     * the Secret was missing has no users.
      */
-    private String uid(Desired desired) {
+    private String secretUid(Desired desired) {
         ObjectNames names = ObjectNames.of(desired);
         return secrets.get(names.id().namespace(), names.users())
                 .map(secret -> secret.getMetadata().getUid())
@@ -109,13 +110,13 @@ public record UserSecrets(SecretStore secrets) {
      * Returns the passwords as {@code start.sh} reads them: without the trailing line break that editors and {@code
      * echo} add.
      */
-    private Optional<Map<String, String>> data(Desired desired) {
+    private Optional<Map<String, String>> readPasswords(Desired desired) {
         ObjectNames names = ObjectNames.of(desired);
         return secrets.get(names.id().namespace(), names.users())
                 .map(Secret::getData)
-                .map(encoded -> {
+                .map(encodedData -> {
                     Map<String, String> passwords = new TreeMap<>();
-                    encoded.forEach((user, password) -> passwords.put(
+                    encodedData.forEach((user, password) -> passwords.put(
                             user,
                             new String(Base64.getDecoder().decode(password), StandardCharsets.UTF_8)
                                     .replaceFirst("\r?\n*$", "")));

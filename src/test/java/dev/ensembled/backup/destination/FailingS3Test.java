@@ -250,8 +250,8 @@ class FailingS3Test {
     void readerMayPauseForLongerThanTheServer() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
         try (WatchedStream received =
-                WatchedStream.received(new ByteArrayInputStream(new byte[1]), Duration.ofMillis(500))) {
-            received.whenStalled(() -> ended.set(true));
+                WatchedStream.forDownload(new ByteArrayInputStream(new byte[1]), Duration.ofMillis(500))) {
+            received.onStall(() -> ended.set(true));
 
             Thread.sleep(1000);
 

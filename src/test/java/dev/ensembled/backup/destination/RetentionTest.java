@@ -47,7 +47,7 @@ class RetentionTest {
                         .map(RetentionTest::time)
                         .toList();
 
-        List<Backup> expired = Retention.expired(all, predecessors, spec);
+        List<Backup> expired = Retention.findExpired(all, predecessors, spec);
 
         assertThat(all.stream().filter(backup -> !expired.contains(backup)).toList())
                 .isEqualTo(backups(kept));
@@ -59,7 +59,7 @@ class RetentionTest {
         List<Backup> all = new ArrayList<>(backups("01T03 02T03 04T03 " + newest));
         all.add(2, new Backup(time("03T03"), "1", 1L, 1L, 1L, "3.9.5", null, time("01T03")));
 
-        all.removeAll(Retention.expired(all, List.of(), new BackupSpec(null, null, new Keep(1, 0, 0), null)));
+        all.removeAll(Retention.findExpired(all, List.of(), new BackupSpec(null, null, new Keep(1, 0, 0), null)));
 
         assertThat(all)
                 .extracting(Backup::time)

@@ -35,7 +35,7 @@ class SecretsTest {
                 "-----BEGIN OPENSSH PRIVATE KEY-----\ns33d that was cut off"
             })
     void likelySecretsAreRedactedFromTexts(String text) {
-        assertThat(secrets.text(text)).doesNotContain("s33d");
+        assertThat(secrets.redactText(text)).doesNotContain("s33d");
     }
 
     @ParameterizedTest
@@ -48,7 +48,7 @@ class SecretsTest {
                 "2026-11-27T16:32:52Z restart member 2 (leader): configuration changed"
             })
     void whatABugReportNeedsIsKept(String text) {
-        assertThat(secrets.text(text)).isEqualTo(text);
+        assertThat(secrets.redactText(text)).isEqualTo(text);
     }
 
     @Test
@@ -79,14 +79,14 @@ class SecretsTest {
                             args: [--password, s33d]
                         """);
 
-        String shown = secrets.object(pod).toString();
+        String shown = secrets.redactObject(pod).toString();
 
         assertThat(shown)
                 .doesNotContain("s33d")
                 .contains("load test", "snapCount=1000", "kafka-tls", "LOGIN", "streaming", "kafka-key")
                 .contains("https://git.example.com/config.git");
         // Servers log their environment variables
-        assertThat(secrets.redactLearned("started with s33d-1234")).isEqualTo("started with " + Secrets.MASK);
+        assertThat(secrets.redactRegistered("started with s33d-1234")).isEqualTo("started with " + Secrets.MASK);
     }
 
     @Test
@@ -94,6 +94,8 @@ class SecretsTest {
         JsonNode secret = new YAMLMapper()
                 .readTree("{kind: Secret, metadata: {name: kafka-users}, data: {ann: s33d}, stringData: {bob: s33d}}");
 
-        assertThat(secrets.object(secret).toString()).contains("kafka-users").doesNotContain("s33d");
+        assertThat(secrets.redactObject(secret).toString())
+                .contains("kafka-users")
+                .doesNotContain("s33d");
     }
 }

@@ -30,7 +30,7 @@ class FrameTest {
 
     @Test
     void heldEnsemblesAndIgnoredFilesAreShownWithTheReason() {
-        List<String> lines = Frame.git(Map.of(
+        List<String> lines = Frame.renderGit(Map.of(
                 "default",
                 state(
                         List.of("a/\u001b[31mx.yaml:1:1: ignored: kind ConfigMap, not ZooKeeperEnsemble"),
@@ -61,13 +61,13 @@ class FrameTest {
     void severalSourcesAreShownByTheirNames() {
         Map<String, GitState> sources = new TreeMap<>(Map.of("default", state(List.of()), "team", state(List.of())));
 
-        assertThat(Frame.git(sources))
+        assertThat(Frame.renderGit(sources))
                 .containsExactly("Git source default: 0123456789 Fix?it", "Git source team: 0123456789 Fix?it");
     }
 
     @Test
     void manyNotesAreShownAsANumber() {
-        assertThat(Frame.git(Map.of("default", state(java.util.Collections.nCopies(25, "note")))))
+        assertThat(Frame.renderGit(Map.of("default", state(java.util.Collections.nCopies(25, "note")))))
                 .hasSize(22)
                 .last()
                 .isEqualTo("  and 5 more notes");

@@ -31,23 +31,23 @@ class PackScanTest {
     @Test
     void deltaChainCostsOnlyItsPeakMemory() {
         DeltaMemory chain = new DeltaMemory();
-        chain.whole(12, 1_000);
-        chain.delta(100, 12, 2_000, 10);
-        chain.delta(200, 100, 3_000, 20);
+        chain.addObject(12, 1_000);
+        chain.addOffsetDelta(100, 12, 2_000, 10);
+        chain.addOffsetDelta(200, 100, 3_000, 20);
         assertThat(chain.peak()).as("an only child frees its base's base").isEqualTo(2_000 + 20 + 3_000);
 
         DeltaMemory tree = new DeltaMemory();
-        tree.whole(12, 1_000);
-        tree.delta(100, 12, 2_000, 10);
-        tree.delta(200, 100, 3_000, 20);
-        tree.delta(300, 12, 10, 1);
+        tree.addObject(12, 1_000);
+        tree.addOffsetDelta(100, 12, 2_000, 10);
+        tree.addOffsetDelta(200, 100, 3_000, 20);
+        tree.addOffsetDelta(300, 12, 10, 1);
         assertThat(tree.peak()).as("a base with another child stays").isEqualTo(1_000 + 2_000 + 20 + 3_000);
         assertThat(tree.largest()).isEqualTo(3_000);
 
         DeltaMemory none = new DeltaMemory();
-        none.whole(12, 1_000_000);
+        none.addObject(12, 1_000_000);
         assertThat(none.peak()).as("a file that was sent as it is streams").isZero();
-        assertThat(none.delta(50, 13, 1, 1)).as("no object there").isFalse();
+        assertThat(none.addOffsetDelta(50, 13, 1, 1)).as("no object there").isFalse();
     }
 
     @Test

@@ -101,7 +101,7 @@ class ServerSecretsTest {
         Desired pushed = desired(field);
 
         assertThat(secrets.states(pushed, servers, true)).isNotEmpty();
-        assertThat(secrets.fingerprinted(Shape.of(pushed), pushed, servers)).isNotNull();
+        assertThat(secrets.withFingerprints(Shape.of(pushed), pushed, servers)).isNotNull();
         assertThat(secrets.certificates().inUse(pushed, servers.certificates())).isEmpty();
 
         assertThat(secrets.ensure(pushed, servers)).isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> {
@@ -135,7 +135,7 @@ class ServerSecretsTest {
         SaslUsers theirs = new SaslUsers(true, "present");
         Workload servers = running(desired, Shape.of(desired).with(theirs));
 
-        assertThat(secrets.fingerprinted(Shape.of(desired), desired, servers).users())
+        assertThat(secrets.withFingerprints(Shape.of(desired), desired, servers).users())
                 .isEqualTo(theirs);
         assertThat(secrets.problemOfUsers(desired, servers)).contains("kafka-users", "Add this permission");
     }

@@ -36,7 +36,7 @@ class SuperSecretTest {
 
         assertThat(new SuperSecret(created).hasOptOut()).isTrue();
         assertThat(new SuperSecret(old).hasOptOut()).isFalse();
-        SuperSecret renewed = new SuperSecret(new SuperSecret(old).renewed(0));
+        SuperSecret renewed = new SuperSecret(new SuperSecret(old).renew(0));
         assertThat(renewed.hasOptOut()).isTrue();
         assertThat(renewed.passwords()).isEqualTo(new SuperSecret(created).passwords());
     }
@@ -48,9 +48,9 @@ class SuperSecretTest {
 
         assertThat(new SuperSecret(created).hasLogin()).isTrue();
         assertThat(new SuperSecret(old).hasLogin()).isFalse();
-        assertThat(new SuperSecret(new SuperSecret(old).renewed(0)).hasLogin()).isTrue();
+        assertThat(new SuperSecret(new SuperSecret(old).renew(0)).hasLogin()).isTrue();
         assertThat(created.getData().get("login"))
-                .isNotEqualTo(new SuperSecret(created).renewed(1).getData().get("login"));
+                .isNotEqualTo(new SuperSecret(created).renew(1).getData().get("login"));
     }
 
     @Test
@@ -63,7 +63,7 @@ class SuperSecretTest {
     void aRotationKeepsThePasswordThatServersStillHave() {
         SuperSecret first = new SuperSecret(SuperSecret.create(NAMES, 0));
 
-        SuperSecret second = new SuperSecret(first.renewed(1));
+        SuperSecret second = new SuperSecret(first.renew(1));
 
         assertThat(second.passwords()).hasSize(2).endsWith(first.passwords().get(0));
         assertThat(second.digest()).isNotEqualTo(first.digest());
@@ -78,7 +78,7 @@ class SuperSecretTest {
                 new SecretBuilder(created).addToData(Map.of("digest", "eA==")).build();
 
         assertThat(new SuperSecret(changed).isConsistent()).isFalse();
-        SuperSecret renewed = new SuperSecret(new SuperSecret(changed).renewed(3));
+        SuperSecret renewed = new SuperSecret(new SuperSecret(changed).renew(3));
 
         assertThat(renewed.digest()).isEqualTo(new SuperSecret(created).digest());
         assertThat(renewed.passwords()).isEqualTo(new SuperSecret(created).passwords());

@@ -26,6 +26,7 @@ class WriteFenceTest {
         "POST, /apis/authorization.k8s.io.example.com/v1/things, true",
     })
     void onlyRequestsThatChangeNothingPass(String method, String uri, boolean changes) {
-        assertThat(WriteFence.changes(method, URI.create("https://host" + uri))).isEqualTo(changes);
+        assertThat(WriteFence.isMutating(method, URI.create("https://host" + uri)))
+                .isEqualTo(changes);
     }
 }

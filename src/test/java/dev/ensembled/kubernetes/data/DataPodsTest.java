@@ -66,7 +66,7 @@ class DataPodsTest {
         // The copying pod is not a member of the ensemble, but the servers accept its connections
         Membership committed = desired.membership();
         List<Pod> servers = List.of(server("zookeeper:3.9.9", "False"), server("zookeeper:3.9.4", "True"));
-        Pod copying = pods.copying(committed.withTlsOnly(committed.ids()), servers);
+        Pod copying = pods.backupPod(committed.withTlsOnly(committed.ids()), servers);
         assertThat(copying.getMetadata().getAnnotations().get(StartPermitText.KEY))
                 .contains("server.254=127.0.0.1:2888:3888:observer;127.0.0.1:2181\n");
         Map<String, String> labels = copying.getMetadata().getLabels();
@@ -92,7 +92,7 @@ class DataPodsTest {
 
         // The volumes are filled where the servers can be spread, and the StatefulSet finds them by their names
         int last = desired.firstId() + 2;
-        Pod filling = pods.filling(last, desired.membership());
+        Pod filling = pods.restorePod(last, desired.membership());
         assertThat(Selectors.select(
                         set.getSpec().getSelector(), filling.getMetadata().getLabels()))
                 .isTrue();
@@ -102,7 +102,7 @@ class DataPodsTest {
                         .filter(Objects::nonNull))
                 .singleElement()
                 .satisfies(source -> assertThat(source.getClaimName()).isEqualTo(claim));
-        assertThat(List.of(copying, filling, pods.reading(last)))
+        assertThat(List.of(copying, filling, pods.readerPod(last)))
                 .as("kubectl drain refuses pods without a controller")
                 .allSatisfy(pod -> assertThat(pod.getMetadata().getOwnerReferences())
                         .extracting(OwnerReference::getKind, OwnerReference::getUid, OwnerReference::getController)

@@ -43,8 +43,11 @@ class ClusterNodesTest {
     }
 
     private static ClusterNodes list(ClusterNodes before, Instant time, Node... nodes) {
-        return before.followedBy(
-                List.of(nodes).stream().map(node -> before.next(node, time)).toList(), time);
+        return before.nextSnapshot(
+                List.of(nodes).stream()
+                        .map(node -> before.createEntry(node, time))
+                        .toList(),
+                time);
     }
 
     private static NodeSelector selector(String expression) {
@@ -63,7 +66,7 @@ class ClusterNodesTest {
                 "tolerations: [{operator: Exists}]                                   | a b c"
             })
     void podUsesTheNodesThatItSelectsAndTolerates(String pod, String nodes) {
-        assertThat(CLUSTER.suitableFor(YAML.unmarshal(pod, PodSpec.class)).stream()
+        assertThat(CLUSTER.findSuitableNodes(YAML.unmarshal(pod, PodSpec.class)).stream()
                         .map(Topology.Node::name))
                 .containsExactly(nodes.isEmpty() ? new String[0] : nodes.split(" ", -1));
     }
@@ -81,7 +84,7 @@ class ClusterNodesTest {
                 "key: cores, operator: Lt, values: ['8']   | a"
             })
     void volumeReachesTheNodesOfItsAffinity(String expression, String nodes) {
-        assertThat(CLUSTER.reachableWith(List.of(selector(expression)))).containsOnly(nodes.split(" ", -1));
+        assertThat(CLUSTER.findReachableNodes(List.of(selector(expression)))).containsOnly(nodes.split(" ", -1));
     }
 
     @ParameterizedTest
@@ -97,24 +100,24 @@ class ClusterNodesTest {
     void volumeIsLostOnlyIfBoundToASingleMissingNode(String key, String value, String missing) {
         NodeSelector affinity = selector("key: %s, operator: In, values: [%s]".formatted(key, value));
 
-        assertThat(CLUSTER.missingNodeOf(affinity)).isEqualTo(Optional.ofNullable(missing));
-        assertThat(NONE.missingNodeOf(affinity)).as("nodes cannot be read").isEmpty();
+        assertThat(CLUSTER.findMissingNode(affinity)).isEqualTo(Optional.ofNullable(missing));
+        assertThat(NONE.findMissingNode(affinity)).as("nodes cannot be read").isEmpty();
     }
 
     @Test
     void deletedNodeCountsAsDrainedForAnHour() {
         ClusterNodes after = list(CLUSTER, node("c", "", ""));
 
-        assertThat(list(after.keptAt(NOW), node("c", "", "")).removedFor(new PodSpec()))
+        assertThat(list(after.withTimestamp(NOW), node("c", "", "")).findRemovedNodes(new PodSpec()))
                 .containsExactly(new Topology.Node("a", Optional.empty(), false, Optional.of(NOW)));
-        assertThat(after.suitableFor(new PodSpec()))
+        assertThat(after.findSuitableNodes(new PodSpec()))
                 .extracting(Topology.Node::name)
                 .containsExactly("c");
-        assertThat(after.missingNodeOf(selector("key: kubernetes.io/hostname, operator: In, values: [host-a]")))
+        assertThat(after.findMissingNode(selector("key: kubernetes.io/hostname, operator: In, values: [host-a]")))
                 .contains("host-a");
         Instant later = NOW.plusSeconds(3600);
-        assertThat(after.followedBy(List.of(after.next(node("c", "", ""), later)), later)
-                        .removedFor(new PodSpec()))
+        assertThat(after.nextSnapshot(List.of(after.createEntry(node("c", "", ""), later)), later)
+                        .findRemovedNodes(new PodSpec()))
                 .isEmpty();
     }
 
@@ -128,7 +131,7 @@ class ClusterNodesTest {
                 node("parked", "", cordoned.formatted(NOW.minusSeconds(7200))),
                 node("removed", "", "taints: [{key: karpenter.sh/disrupted, effect: NoSchedule}]"));
 
-        assertThat(first.suitableFor(new PodSpec()))
+        assertThat(first.findSuitableNodes(new PodSpec()))
                 .containsExactly(
                         new Topology.Node("drained", Optional.empty(), false, Optional.of(NOW)),
                         new Topology.Node("parked", Optional.empty(), false, Optional.empty()),

@@ -30,17 +30,19 @@ class PodEventsTest {
 
     @Test
     void newestEventCountsWhicheverTimeFieldItUses() {
-        assertThat(PodEvents.newestRelevant(pod("node-1"), List.of(UNSCHEDULED, UNATTACHED, UNMOUNTED)))
+        assertThat(PodEvents.findNewestRelevant(pod("node-1"), List.of(UNSCHEDULED, UNATTACHED, UNMOUNTED)))
                 .contains(UNATTACHED);
-        assertThat(PodEvents.newestRelevant(pod(null), List.of(event("Older", "2026-01-01T00:00:01Z"), UNSCHEDULED)))
+        assertThat(PodEvents.findNewestRelevant(
+                        pod(null), List.of(event("Older", "2026-01-01T00:00:01Z"), UNSCHEDULED)))
                 .contains(UNSCHEDULED);
     }
 
     @Test
     void schedulingEventIsIgnoredForAPodWithANode() {
-        assertThat(PodEvents.newestRelevant(pod("node-1"), List.of(UNSCHEDULED)))
+        assertThat(PodEvents.findNewestRelevant(pod("node-1"), List.of(UNSCHEDULED)))
                 .isEmpty();
-        assertThat(PodEvents.newestRelevant(pod(null), List.of(UNSCHEDULED))).contains(UNSCHEDULED);
+        assertThat(PodEvents.findNewestRelevant(pod(null), List.of(UNSCHEDULED)))
+                .contains(UNSCHEDULED);
     }
 
     @Test
@@ -51,11 +53,11 @@ class PodEventsTest {
         Event first = refusal("kafka-1", "2026-01-01T00:00:05Z");
         Event last = refusal("kafka-1", "2026-01-01T00:00:06Z");
 
-        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, last, first, forOtherPod, UNMOUNTED)))
+        assertThat(PodEvents.findCreationFailure("kafka-1", since, List.of(old, last, first, forOtherPod, UNMOUNTED)))
                 .contains(last);
-        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, forOtherPod, UNMOUNTED)))
+        assertThat(PodEvents.findCreationFailure("kafka-1", since, List.of(old, forOtherPod, UNMOUNTED)))
                 .contains(forOtherPod);
-        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, UNMOUNTED)))
+        assertThat(PodEvents.findCreationFailure("kafka-1", since, List.of(old, UNMOUNTED)))
                 .isEmpty();
     }
 
@@ -66,11 +68,11 @@ class PodEventsTest {
                 "update Pod kafka-0 in StatefulSet kafka failed error: Pod \"kafka-0\" is invalid: spec: Forbidden: pod updates may"
                         + " not change fields other than `spec.containers[*].image`\n@@ -1,5 +1,12 @@");
 
-        assertThat(PodEvents.creationFailure("kafka-1", Instant.parse("2026-01-01T00:01:00Z"), List.of(failed)))
+        assertThat(PodEvents.findCreationFailure("kafka-1", Instant.parse("2026-01-01T00:01:00Z"), List.of(failed)))
                 .contains(failed);
-        assertThat(PodEvents.creationFailure("kafka-1", Instant.parse("2026-01-01T00:30:00Z"), List.of(failed)))
+        assertThat(PodEvents.findCreationFailure("kafka-1", Instant.parse("2026-01-01T00:30:00Z"), List.of(failed)))
                 .isEmpty();
-        assertThat(PodEvents.summary(failed)).startsWith("update Pod kafka-0").endsWith("may not change fields");
+        assertThat(PodEvents.summarize(failed)).startsWith("update Pod kafka-0").endsWith("may not change fields");
     }
 
     @Test
@@ -82,10 +84,11 @@ class PodEventsTest {
                 .endMetadata()
                 .build();
 
-        assertThat(PodEvents.withoutLabels(pod, Map.of("app", "zookeeper", "instance", "kafka")))
+        assertThat(PodEvents.describeMissingLabels(pod, Map.of("app", "zookeeper", "instance", "kafka")))
                 .hasValueSatisfying(
                         text -> assertThat(text).startsWith("pod kafka-0 exists without the label instance=kafka, so"));
-        assertThat(PodEvents.withoutLabels(pod, Map.of("app", "zookeeper"))).isEmpty();
+        assertThat(PodEvents.describeMissingLabels(pod, Map.of("app", "zookeeper")))
+                .isEmpty();
     }
 
     private static Event refusal(String pod, String last) {

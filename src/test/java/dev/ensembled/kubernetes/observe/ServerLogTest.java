@@ -18,7 +18,7 @@ class ServerLogTest {
     @Test
     void newestNumberInTheLogCountsAndNothingElseIsRead() {
         assertThat(
-                        ServerLog.moved(
+                        ServerLog.transferredBytes(
                                 """
                         ensembled: server 3 of streaming/kafka, membership from /data/ensembled/zoo.cfg.dynamic
                         2026-11-24 23:00:01 INFO Getting a snapshot from leader 0x100000007
@@ -61,10 +61,11 @@ class ServerLogTest {
 
     @Test
     void logWithoutAProgressLineReportsNothing() {
-        assertThat(ServerLog.moved("")).isEmpty();
-        assertThat(ServerLog.moved("LOOKING\nensembled: not serving yet, and moves data: many bytes\n"))
+        assertThat(ServerLog.transferredBytes("")).isEmpty();
+        assertThat(ServerLog.transferredBytes("LOOKING\nensembled: not serving yet, and moves data: many bytes\n"))
                 .isEmpty();
-        assertThat(ServerLog.moved("ensembled: not serving yet, and moves data: 99999999999999999999 bytes\n"))
+        assertThat(ServerLog.transferredBytes(
+                        "ensembled: not serving yet, and moves data: 99999999999999999999 bytes\n"))
                 .isEmpty();
     }
 }

@@ -56,11 +56,11 @@ class RequestAnnotationsTest {
     @Test
     void manualDeletionTearsDownOnlyEnsemblesThatGitDoesNotDefine() {
         GenericKubernetesResource resource = resource("ensembled-git", "Apply");
-        assertThat(Teardown.wanted(resource, true)).isFalse();
+        assertThat(Teardown.isRequired(resource, true)).isFalse();
 
         for (String state : List.of("Orphaned", "Removed")) {
             resource.getMetadata().getAnnotations().put("ensembled.dev/source-state", state);
-            assertThat(Teardown.wanted(resource, true)).as(state).isTrue();
+            assertThat(Teardown.isRequired(resource, true)).as(state).isTrue();
         }
     }
 

@@ -97,6 +97,6 @@ class RolloutNotificationsTest {
     }
 
     private static boolean wants(Severity severity, List<String> ensembles, Notification notification) {
-        return new Receiver("ops", Receiver.Type.SLACK, Path.of("none"), severity, ensembles).wants(notification);
+        return new Receiver("ops", Receiver.Type.SLACK, Path.of("none"), severity, ensembles).accepts(notification);
     }
 }

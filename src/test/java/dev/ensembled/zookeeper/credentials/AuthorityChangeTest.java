@@ -94,7 +94,8 @@ class AuthorityChangeTest {
     }
 
     private ServerCertificate served() {
-        return CertificateSecret.inUse(secrets.get(NAMES.stores(use))).orElseThrow();
+        return CertificateSecret.currentCertificate(secrets.get(NAMES.stores(use)))
+                .orElseThrow();
     }
 
     private void write(Map<String, String> issued, String authorities) {

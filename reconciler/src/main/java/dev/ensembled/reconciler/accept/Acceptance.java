@@ -42,59 +42,61 @@ import java.util.TreeMap;
  */
 public final class Acceptance {
     private final Commit commit;
-    private final ParsedCommit parsed;
+    private final ParsedCommit parsedCommit;
     private final Map<EnsembleId, StoredEnsemble> storedById = new TreeMap<>();
-    private final Map<EnsembleId, Found> found = new TreeMap<>();
+    private final Map<EnsembleId, Found> definitionsById = new TreeMap<>();
     private final List<Violation> violations = new ArrayList<>();
-    private boolean contested;
+    private boolean hasOwnershipConflict;
 
-    private Acceptance(Commit commit, ParsedCommit parsed, Collection<StoredEnsemble> stored) {
+    private Acceptance(Commit commit, ParsedCommit parsedCommit, Collection<StoredEnsemble> storedEnsembles) {
         this.commit = commit;
-        this.parsed = parsed;
-        stored.forEach(ensemble -> storedById.put(ensemble.id(), ensemble));
-        parsed.ensembles().forEach(ensemble -> found.putIfAbsent(ensemble.id(), ensemble));
-        parsed.invalid().forEach(found::remove);
+        this.parsedCommit = parsedCommit;
+        storedEnsembles.forEach(ensemble -> storedById.put(ensemble.id(), ensemble));
+        parsedCommit.ensembles().forEach(ensemble -> definitionsById.putIfAbsent(ensemble.id(), ensemble));
+        parsedCommit.invalid().forEach(definitionsById::remove);
     }
 
     public static AcceptanceResult decide(
-            Commit commit, ParsedCommit parsed, Collection<StoredEnsemble> stored, Leftovers leftovers) {
-        return new Acceptance(commit, parsed, stored).decide(leftovers);
+            Commit commit, ParsedCommit parsedCommit, Collection<StoredEnsemble> storedEnsembles, Leftovers leftovers) {
+        return new Acceptance(commit, parsedCommit, storedEnsembles).decide(leftovers);
     }
 
     private AcceptanceResult decide(Leftovers leftovers) {
-        RemovedEnsembles undefined = new RemovedEnsembles(commit, parsed, found, storedById);
+        RemovedEnsembles removedEnsembles = new RemovedEnsembles(commit, parsedCommit, definitionsById, storedById);
         Map<EnsembleId, Verdict> verdicts = new TreeMap<>();
         storedById.forEach((id, ensemble) -> {
-            if (!found.containsKey(id)) {
-                undefined.of(ensemble).ifPresent(verdict -> verdicts.put(id, verdict));
+            if (!definitionsById.containsKey(id)) {
+                removedEnsembles.decide(ensemble).ifPresent(verdict -> verdicts.put(id, verdict));
             }
         });
-        List<Leftover> removed = verdicts.values().stream()
+        List<Leftover> removals = verdicts.values().stream()
                 .filter(verdict -> verdict.change() instanceof Remove)
                 .map(verdict -> new Leftover(
                         verdict.change().id(), verdict.change().source().path()))
                 .toList();
-        Map<EnsembleId, Violation> withLeftovers = removed.isEmpty() ? Map.of() : leftovers.find(removed);
+        Map<EnsembleId, Violation> leftoverViolations = removals.isEmpty() ? Map.of() : leftovers.find(removals);
         RemovalConfirmation confirmation =
-                new RemovalConfirmation(commit, storedById, verdicts, withLeftovers.keySet());
-        withLeftovers.forEach((id, why) -> verdicts.computeIfPresent(id, (unused, verdict) -> verdict.held(why)));
-        verdicts.replaceAll((id, verdict) -> undefined.postponed(confirmation.requireConfirmation(verdict)));
+                new RemovalConfirmation(commit, storedById, verdicts, leftoverViolations.keySet());
+        leftoverViolations.forEach((id, violation) ->
+                verdicts.computeIfPresent(id, (unused, verdict) -> verdict.holdForViolation(violation)));
+        verdicts.replaceAll(
+                (id, verdict) -> removedEnsembles.postponeIfNeeded(confirmation.requireConfirmation(verdict)));
         return toResult(verdicts.values());
     }
 
     private AcceptanceResult toResult(Collection<Verdict> verdicts) {
         verdicts.forEach(verdict -> {
             verdict.because().ifPresent(violations::add);
-            verdict.renamed().ifPresent(found::remove);
+            verdict.renamed().ifPresent(definitionsById::remove);
         });
         List<Change> changes = new ArrayList<>();
-        found.forEach((id, file) ->
-                accepted(file, Optional.ofNullable(storedById.get(id))).ifPresent(changes::add));
+        definitionsById.forEach((id, file) ->
+                decideDefinition(file, Optional.ofNullable(storedById.get(id))).ifPresent(changes::add));
         verdicts.stream().map(Verdict::change).filter(this::differsFromStored).forEach(changes::add);
         changes.sort(Comparator.<Change, Boolean>comparing(change -> change instanceof Remove)
                 .thenComparing(Change::id));
         return new AcceptanceResult(
-                changes, violations.stream().distinct().sorted().toList(), contested);
+                changes, violations.stream().distinct().sorted().toList(), hasOwnershipConflict);
     }
 
     private boolean differsFromStored(Change change) {
@@ -106,85 +108,89 @@ public final class Acceptance {
                         .isPresent();
     }
 
-    private Optional<Change> accepted(Found file, Optional<StoredEnsemble> stored) {
-        Optional<SourceStatus> before = stored.flatMap(StoredEnsemble::source);
-        if (before.filter(this::isTaken).isPresent()) {
-            contested = true;
+    private Optional<Change> decideDefinition(Found file, Optional<StoredEnsemble> storedEnsemble) {
+        Optional<SourceStatus> storedStatus = storedEnsemble.flatMap(StoredEnsemble::source);
+        if (storedStatus.filter(this::isOwnedElsewhere).isPresent()) {
+            hasOwnershipConflict = true;
             violations.add(new Violation(
                     file.path(),
                     1,
                     1,
                     "metadata.name",
-                    SourceMessages.ofAnother(file.id(), before.get(), commit.origin())));
+                    SourceMessages.describeOtherOwner(file.id(), storedStatus.get(), commit.origin())));
             return Optional.empty();
         }
-        Optional<Definition> elsewhere = commit.context().elsewhere(file.id()).filter(Definition::valid);
-        if (elsewhere.isPresent()) {
-            return contended(file, before, elsewhere.get());
+        Optional<Definition> otherDefinition =
+                commit.context().findOtherDefinition(file.id()).filter(Definition::valid);
+        if (otherDefinition.isPresent()) {
+            return holdForConflict(file, storedStatus, otherDefinition.get());
         }
-        Optional<String> removedSetting = stored.filter(ensemble -> !ensemble.edited())
+        Optional<String> removedSetting = storedEnsemble
+                .filter(ensemble -> !ensemble.edited())
                 .flatMap(ensemble -> DataSettings.removed(
                         DataSettings.of(ensemble.spec()), file.resource().getSpec()));
         if (removedSetting.isPresent()) {
-            return held(
+            return hold(
                     file,
-                    before,
+                    storedStatus,
                     "spec.config." + removedSetting.get(),
-                    SourceMessages.neededByData(removedSetting.get()));
+                    SourceMessages.describeRequiredSetting(removedSetting.get()));
         }
-        boolean sameSource = before.filter(commit.origin()::isOf).isPresent();
-        boolean sameSpec = stored.isPresent()
-                && stored.get().spec().equals(file.resource().getSpec())
-                && before.isPresent()
-                && file.path().equals(before.get().path());
-        SourceStatus after = new SourceStatus(
-                sameSpec ? before.get().commit() : commit.id(),
+        boolean isSameSource = storedStatus.filter(commit.origin()::isSourceOf).isPresent();
+        boolean isSameSpec = storedEnsemble.isPresent()
+                && storedEnsemble.get().spec().equals(file.resource().getSpec())
+                && storedStatus.isPresent()
+                && file.path().equals(storedStatus.get().path());
+        SourceStatus newStatus = new SourceStatus(
+                isSameSpec ? storedStatus.get().commit() : commit.id(),
                 file.path(),
                 SourceState.Synced.name(),
                 null,
                 commit.origin().source(),
-                sameSource && !commit.origin().isOfInstallation(before.get())
-                        ? before.get().installation()
+                isSameSource && !commit.origin().isSameInstallation(storedStatus.get())
+                        ? storedStatus.get().installation()
                         : commit.origin().owner());
-        if (sameSpec && !stored.get().edited() && before.get().equals(after)) {
+        if (isSameSpec && !storedEnsemble.get().edited() && storedStatus.get().equals(newStatus)) {
             return Optional.empty();
         }
-        return Optional.of(new Accept(file.resource(), after));
+        return Optional.of(new Accept(file.resource(), newStatus));
     }
 
     /**
      * Handles an ensemble that a second source also defines. The last good spec from the source that accepted it stays
      * in force.
      */
-    private Optional<Change> contended(Found file, Optional<SourceStatus> before, Definition elsewhere) {
-        return held(
+    private Optional<Change> holdForConflict(
+            Found file, Optional<SourceStatus> storedStatus, Definition otherDefinition) {
+        return hold(
                 file,
-                before,
+                storedStatus,
                 "metadata.name",
-                SourceMessages.contended(
+                SourceMessages.describeConflict(
                         file,
                         commit.origin(),
-                        elsewhere,
-                        before.filter(this::isOwnedByUs).isPresent()));
+                        otherDefinition,
+                        storedStatus.filter(this::isOwnedByUs).isPresent()));
     }
 
-    private Optional<Change> held(Found file, Optional<SourceStatus> before, String field, String message) {
-        Violation why = new Violation(file.path(), 1, 1, field, message);
-        violations.add(why);
-        return before.filter(this::isOwnedByUs)
-                .map(source -> source.with(SourceState.Held.name(), SourceMessages.held(why)))
-                .filter(held -> !before.get().equals(held))
-                .map(held -> new Change.Hold(file.id(), held));
+    private Optional<Change> hold(Found file, Optional<SourceStatus> storedStatus, String field, String message) {
+        Violation violation = new Violation(file.path(), 1, 1, field, message);
+        violations.add(violation);
+        return storedStatus
+                .filter(this::isOwnedByUs)
+                .map(source -> source.with(SourceState.Held.name(), SourceMessages.describeHold(violation)))
+                .filter(heldStatus -> !storedStatus.get().equals(heldStatus))
+                .map(heldStatus -> new Change.Hold(file.id(), heldStatus));
     }
 
-    private boolean isOwnedByUs(SourceStatus before) {
-        return !commit.origin().isFromDifferentSource(before)
-                && !commit.origin().isReleased(before)
-                && !SourceState.Orphaned.name().equals(before.state());
+    private boolean isOwnedByUs(SourceStatus storedStatus) {
+        return !commit.origin().isFromDifferentSource(storedStatus)
+                && !commit.origin().isReleased(storedStatus)
+                && !SourceState.Orphaned.name().equals(storedStatus.state());
     }
 
     /** Whether another source or installation accepted the ensemble and has not released it as orphaned. */
-    private boolean isTaken(SourceStatus before) {
-        return commit.origin().isFromDifferentSource(before) && !SourceState.isReleased(before);
+    private boolean isOwnedElsewhere(SourceStatus storedStatus) {
+        return commit.origin().isFromDifferentSource(storedStatus) && !SourceState.isReleased(storedStatus);
     }
 }

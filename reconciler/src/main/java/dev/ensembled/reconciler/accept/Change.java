@@ -47,7 +47,7 @@ public sealed interface Change {
         }
     }
 
-    /** The file is gone: the ensemble keeps running. */
+    /** The file was deleted, but the ensemble keeps running. */
     record Orphan(EnsembleId id, SourceStatus source) implements Change {
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -55,7 +55,7 @@ public sealed interface Change {
         }
     }
 
-    /** The file is gone, and the deletion policy is {@code Delete}. */
+    /** The file was deleted, and the deletion policy is {@code Delete}. */
     record Remove(EnsembleId id, SourceStatus source) implements Change {
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -63,7 +63,7 @@ public sealed interface Change {
         }
     }
 
-    /** The file is gone, and the ensemble stays unchanged until the user confirms the removal. */
+    /** The file was deleted, and the ensemble stays unchanged until the user confirms the removal. */
     record AwaitRemoval(EnsembleId id, SourceStatus source) implements Change {
         @Override
         public <T> T accept(Visitor<T> visitor) {

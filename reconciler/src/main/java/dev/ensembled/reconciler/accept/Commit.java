@@ -4,12 +4,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The commit whose specs are to be accepted.
+ * The commit whose specs are being accepted.
  *
  * @param id the full commit id
- * @param origin where the commit comes from
+ * @param origin the source of the commit
  * @param unread the directories that were not read: submodules and symbolic links
- * @param context what the source must consider besides this commit
+ * @param context the source's namespace restrictions and the state of the other sources
  */
 public record Commit(String id, Origin origin, Set<String> unread, SourceContext context) {
     public Commit {

@@ -44,8 +44,8 @@ public record Origin(String source, String installation, String name, Map<String
         return name.equals(DEFAULT_NAME) ? installation : installation + SEPARATOR + name;
     }
 
-    /** Whether this is the recorded source. */
-    boolean isOf(SourceStatus status) {
+    /** Whether the status records this source as its origin. */
+    boolean isSourceOf(SourceStatus status) {
         return source.equals(status.origin());
     }
 
@@ -58,23 +58,25 @@ public record Origin(String source, String installation, String name, Map<String
         if (status.origin() == null) {
             return others.containsKey(DEFAULT_NAME);
         }
-        if (isOf(status)) {
+        if (isSourceOf(status)) {
             return false;
         }
-        Optional<String> recorded = recordedName(status);
-        return recorded.isEmpty() || others.containsValue(status.origin()) || others.containsKey(recorded.get());
+        Optional<String> recordedSource = recordedName(status);
+        return recordedSource.isEmpty()
+                || others.containsValue(status.origin())
+                || others.containsKey(recordedSource.get());
     }
 
     /** Whether the ensemble was accepted by a source of this installation that is no longer configured. */
     boolean isReleased(SourceStatus status) {
         return status.origin() != null
-                && !isOf(status)
+                && !isSourceOf(status)
                 && !isFromDifferentSource(status)
                 && !recordedName(status).equals(Optional.of(name));
     }
 
     /** Whether a source of this installation accepted the ensemble. */
-    boolean isOfInstallation(SourceStatus status) {
+    boolean isSameInstallation(SourceStatus status) {
         return recordedName(status).isPresent();
     }
 

@@ -48,74 +48,80 @@ final class RemovalConfirmation {
         this.storedById = storedById;
         this.removedCount = (int) verdicts.values().stream()
                 .map(Verdict::change)
-                .filter(change -> removes(change) && !waitsForAnotherCommit(before(change)))
-                .filter(change -> !leftovers.contains(change.id()) || hasState(before(change), SourceState.Synced))
+                .filter(change -> isRemoval(change) && !isPendingForOtherCommit(storedStatusOf(change)))
+                .filter(change ->
+                        !leftovers.contains(change.id()) || hasState(storedStatusOf(change), SourceState.Synced))
                 .count();
     }
 
     /** Returns the verdict, or {@link AwaitRemoval} instead if it needs a confirmation. */
     Verdict requireConfirmation(Verdict verdict) {
         Change change = verdict.change();
-        if (!removes(change)) {
+        if (!isRemoval(change)) {
             return verdict;
         }
-        SourceStatus before = before(change);
-        boolean otherSource = isOfOtherSource(before);
-        PendingRemoval removal = removal(before, change instanceof Remove);
+        SourceStatus storedStatus = storedStatusOf(change);
+        boolean isOtherSource = isFromOtherSource(storedStatus);
+        PendingRemoval removal = buildPendingRemoval(storedStatus, change instanceof Remove);
         boolean isConfirmed = storedById
                 .get(change.id())
                 .requests()
                 .confirmedRemoval()
                 .filter(removal.commit()::equals)
                 .isPresent();
-        boolean deletesOrphan = change instanceof Remove && hasState(before, SourceState.Orphaned);
-        boolean needsConfirmation =
-                hasState(before, SourceState.RemovalPending) || deletesOrphan || removedCount > 1 || otherSource;
+        boolean isOrphanDeletion = change instanceof Remove && hasState(storedStatus, SourceState.Orphaned);
+        boolean needsConfirmation = hasState(storedStatus, SourceState.RemovalPending)
+                || isOrphanDeletion
+                || removedCount > 1
+                || isOtherSource;
         // A deletion may fail after its state was stored. The retry needs no new confirmation.
-        boolean alreadyStarted = hasState(before, SourceState.Removed);
-        return !needsConfirmation || isConfirmed || alreadyStarted
+        boolean hasStarted = hasState(storedStatus, SourceState.Removed);
+        return !needsConfirmation || isConfirmed || hasStarted
                 ? verdict
                 : Verdict.of(new AwaitRemoval(
                         change.id(),
-                        before.with(
+                        storedStatus.with(
                                 SourceState.RemovalPending.name(),
-                                otherSource
-                                        ? RemovalMessages.otherSource(change.id(), before, commit.origin(), removal)
-                                        : RemovalMessages.several(change.id(), removal),
+                                isOtherSource
+                                        ? RemovalMessages.describeSourceChange(
+                                                change.id(), storedStatus, commit.origin(), removal)
+                                        : RemovalMessages.describeBulkRemoval(change.id(), removal),
                                 removal)));
     }
 
-    private PendingRemoval removal(SourceStatus before, boolean deletes) {
-        Optional<PendingRemoval> pending = Optional.ofNullable(before.removal());
-        int ensembles = pending.map(PendingRemoval::ensembles).orElse(Math.max(1, removedCount));
-        return pending.filter(waiting -> waiting.deletes() || !deletes)
-                .map(waiting -> new PendingRemoval(waiting.commit(), ensembles, deletes))
-                .orElseGet(() -> new PendingRemoval(commit.id(), ensembles, deletes));
+    private PendingRemoval buildPendingRemoval(SourceStatus storedStatus, boolean isDeletion) {
+        Optional<PendingRemoval> storedRemoval = Optional.ofNullable(storedStatus.removal());
+        int ensembleCount = storedRemoval.map(PendingRemoval::ensembles).orElse(Math.max(1, removedCount));
+        return storedRemoval
+                .filter(pendingRemoval -> pendingRemoval.deletes() || !isDeletion)
+                .map(pendingRemoval -> new PendingRemoval(pendingRemoval.commit(), ensembleCount, isDeletion))
+                .orElseGet(() -> new PendingRemoval(commit.id(), ensembleCount, isDeletion));
     }
 
-    private boolean removes(Change change) {
-        return change instanceof Remove || (change instanceof Orphan && !SourceState.isReleased(before(change)));
+    private boolean isRemoval(Change change) {
+        return change instanceof Remove
+                || (change instanceof Orphan && !SourceState.isReleased(storedStatusOf(change)));
     }
 
     /**
-     * Removals that are pending for this same commit still count, because its other removals may not have been stored
-     * yet.
+     * Whether the removal is pending for a different commit. Removals that are pending for this commit still count,
+     * because the commit's other removals may not have been stored yet.
      */
-    private boolean waitsForAnotherCommit(SourceStatus before) {
-        return hasState(before, SourceState.RemovalPending)
-                && before.removal() != null
-                && !commit.id().equals(before.removal().commit());
+    private boolean isPendingForOtherCommit(SourceStatus storedStatus) {
+        return hasState(storedStatus, SourceState.RemovalPending)
+                && storedStatus.removal() != null
+                && !commit.id().equals(storedStatus.removal().commit());
     }
 
-    private boolean isOfOtherSource(SourceStatus before) {
-        return before.origin() != null && !commit.origin().isOf(before);
+    private boolean isFromOtherSource(SourceStatus storedStatus) {
+        return storedStatus.origin() != null && !commit.origin().isSourceOf(storedStatus);
     }
 
-    private SourceStatus before(Change change) {
+    private SourceStatus storedStatusOf(Change change) {
         return storedById.get(change.id()).source().orElseThrow();
     }
 
-    private static boolean hasState(SourceStatus before, SourceState state) {
-        return state.name().equals(before.state());
+    private static boolean hasState(SourceStatus storedStatus, SourceState state) {
+        return state.name().equals(storedStatus.state());
     }
 }

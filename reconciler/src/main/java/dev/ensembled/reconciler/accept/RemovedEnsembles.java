@@ -28,13 +28,13 @@ import java.util.TreeSet;
  *   <li>held, if its spec says {@code deletionPolicy: Delete} and the commit renames it;
  *   <li>orphaned, if its spec does not say {@code deletionPolicy: Delete}, or if there is a {@link #reasonNotToRemove
  *       reason not to remove it};
- *   <li>removed, but {@link #postponed not before} all other sources have been read.
+ *   <li>removed, but {@link #postponeIfNeeded not before} all other sources have been read.
  * </ol>
  */
 final class RemovedEnsembles {
     private final Commit commit;
-    private final ParsedCommit parsed;
-    private final Map<EnsembleId, Found> found;
+    private final ParsedCommit parsedCommit;
+    private final Map<EnsembleId, Found> definitionsById;
     private final Map<EnsembleId, StoredEnsemble> storedById;
 
     /**
@@ -48,83 +48,90 @@ final class RemovedEnsembles {
             return new Verdict(change, Optional.empty(), Optional.empty());
         }
 
-        private static Verdict held(EnsembleId id, SourceStatus before, Violation why) {
+        private static Verdict holdForViolation(EnsembleId id, SourceStatus storedStatus, Violation violation) {
             return new Verdict(
-                    new Hold(id, before.with(SourceState.Held.name(), SourceMessages.held(why))),
-                    Optional.of(why),
+                    new Hold(id, storedStatus.with(SourceState.Held.name(), SourceMessages.describeHold(violation))),
+                    Optional.of(violation),
                     Optional.empty());
         }
 
         /** Returns a verdict that holds the ensemble instead. */
-        Verdict held(Violation why) {
-            return held(change.id(), change.source(), why);
+        Verdict holdForViolation(Violation violation) {
+            return holdForViolation(change.id(), change.source(), violation);
         }
 
-        private Verdict renamed(EnsembleId other) {
-            return new Verdict(change, because, Optional.of(other));
+        private Verdict withReplacement(EnsembleId replacementId) {
+            return new Verdict(change, because, Optional.of(replacementId));
         }
     }
 
     RemovedEnsembles(
             Commit commit,
-            ParsedCommit parsed,
-            Map<EnsembleId, Found> found,
+            ParsedCommit parsedCommit,
+            Map<EnsembleId, Found> definitionsById,
             Map<EnsembleId, StoredEnsemble> storedById) {
         this.commit = commit;
-        this.parsed = parsed;
-        this.found = found;
+        this.parsedCommit = parsedCommit;
+        this.definitionsById = definitionsById;
         this.storedById = storedById;
     }
 
-    Optional<Verdict> of(StoredEnsemble stored) {
-        return stored.source()
-                .filter(before -> !commit.origin().isFromDifferentSource(before))
-                .flatMap(before -> commit.origin().isReleased(before)
-                        ? released(stored, before)
-                        : Optional.of(verdict(stored, before)));
+    Optional<Verdict> decide(StoredEnsemble ensemble) {
+        return ensemble.source()
+                .filter(storedStatus -> !commit.origin().isFromDifferentSource(storedStatus))
+                .flatMap(storedStatus -> commit.origin().isReleased(storedStatus)
+                        ? holdIfSourceUnconfigured(ensemble, storedStatus)
+                        : Optional.of(applyRules(ensemble, storedStatus)));
     }
 
     /**
      * Handles an ensemble whose source is no longer configured. All sources reach the same verdict, so their order does
      * not matter.
      */
-    private Optional<Verdict> released(StoredEnsemble stored, SourceStatus before) {
-        return commit.context().mayTouch(stored.id())
-                        && !SourceState.Orphaned.name().equals(before.state())
-                ? Optional.of(hold(stored, before, SourceMessages.released(stored.id(), before)))
+    private Optional<Verdict> holdIfSourceUnconfigured(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        return commit.context().canManage(ensemble.id())
+                        && !SourceState.Orphaned.name().equals(storedStatus.state())
+                ? Optional.of(hold(
+                        ensemble, storedStatus, SourceMessages.describeUnconfiguredSource(ensemble.id(), storedStatus)))
                 : Optional.empty();
     }
 
-    private Verdict verdict(StoredEnsemble stored, SourceStatus before) {
-        boolean otherSource = before.origin() != null && !commit.origin().isOf(before);
-        if (parsed.invalid().contains(stored.id())
-                || (!otherSource && parsed.invalidPaths().contains(before.path()))) {
-            return hold(stored, before, SourceMessages.held(parsed, before.path()));
+    private Verdict applyRules(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        boolean isOtherSource =
+                storedStatus.origin() != null && !commit.origin().isSourceOf(storedStatus);
+        if (parsedCommit.invalid().contains(ensemble.id())
+                || (!isOtherSource && parsedCommit.invalidPaths().contains(storedStatus.path()))) {
+            return hold(ensemble, storedStatus, SourceMessages.describeHold(parsedCommit, storedStatus.path()));
         }
-        if (otherSource) {
-            return orphan(stored, before, SourceMessages.otherSource(stored.id(), before, commit.origin()));
+        if (isOtherSource) {
+            return orphan(
+                    ensemble,
+                    storedStatus,
+                    SourceMessages.describeSourceChange(ensemble.id(), storedStatus, commit.origin()));
         }
-        if (commit.isUnread(before.path())) {
-            return hold(stored, before, SourceMessages.hidden(before.path()));
+        if (commit.isUnread(storedStatus.path())) {
+            return hold(ensemble, storedStatus, SourceMessages.describeHiddenFile(storedStatus.path()));
         }
-        return noEnsemble(stored, before)
-                .or(() -> otherNamespace(stored, before))
-                .or(() -> renamed(stored, before))
-                .orElseGet(() -> noLongerDefined(stored, before));
+        return holdIfNoDefinition(ensemble, storedStatus)
+                .or(() -> holdIfNamespaceChanged(ensemble, storedStatus))
+                .or(() -> holdIfRenamed(ensemble, storedStatus))
+                .orElseGet(() -> orphanOrRemove(ensemble, storedStatus));
     }
 
     /**
      * Holds the ensemble if its file has content but defines no ensemble: for example a Git LFS pointer, encrypted
      * text, a template or a list.
      */
-    private Optional<Verdict> noEnsemble(StoredEnsemble stored, SourceStatus before) {
-        String path = before.path();
-        boolean hasContent = parsed.files().getOrDefault(path, false);
-        boolean defines = parsed.ensembles().stream()
+    private Optional<Verdict> holdIfNoDefinition(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        String path = storedStatus.path();
+        boolean hasContent = parsedCommit.files().getOrDefault(path, false);
+        boolean hasDefinition = parsedCommit.ensembles().stream()
                 .anyMatch(candidate -> candidate.path().equals(path));
-        return hasContent && !defines
-                ? Optional.of(Verdict.held(
-                        stored.id(), before, new Violation(path, 1, 1, "", SourceMessages.noEnsemble(stored.id()))))
+        return hasContent && !hasDefinition
+                ? Optional.of(Verdict.holdForViolation(
+                        ensemble.id(),
+                        storedStatus,
+                        new Violation(path, 1, 1, "", SourceMessages.describeMissingDefinition(ensemble.id()))))
                 : Optional.empty();
     }
 
@@ -132,126 +139,139 @@ final class RemovedEnsembles {
      * Holds the ensemble if the installation's default namespace has changed. Nobody intended to replace the ensemble
      * with an empty one, and no plan would have shown it.
      */
-    private Optional<Verdict> otherNamespace(StoredEnsemble stored, SourceStatus before) {
-        if (SourceState.isReleased(before)) {
+    private Optional<Verdict> holdIfNamespaceChanged(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        if (SourceState.isReleased(storedStatus)) {
             return Optional.empty();
         }
-        return found.values().stream()
+        return definitionsById.values().stream()
                 .filter(Found::inDefaultNamespace)
-                .filter(candidate -> candidate.path().equals(before.path())
-                        && candidate.id().name().equals(stored.id().name()))
+                .filter(candidate -> candidate.path().equals(storedStatus.path())
+                        && candidate.id().name().equals(ensemble.id().name()))
                 .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(candidate -> replaced(
-                        stored, before, candidate, SourceMessages.otherNamespace(stored.id(), candidate.id())));
+                .map(candidate -> holdAndRejectReplacement(
+                        ensemble,
+                        storedStatus,
+                        candidate,
+                        SourceMessages.describeNamespaceChange(ensemble.id(), candidate.id())));
     }
 
-    private Optional<Verdict> renamed(StoredEnsemble stored, SourceStatus before) {
-        boolean alreadyStarted = SourceState.Removed.name().equals(before.state());
-        if (alreadyStarted || stored.spec().deletionPolicy() != DeletionPolicy.Delete) {
+    private Optional<Verdict> holdIfRenamed(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        boolean hasStarted = SourceState.Removed.name().equals(storedStatus.state());
+        if (hasStarted || ensemble.spec().deletionPolicy() != DeletionPolicy.Delete) {
             return Optional.empty();
         }
-        return found.values().stream()
-                .filter(candidate -> candidate.path().equals(before.path())
-                        || candidate.id().name().equals(stored.id().name()))
+        return definitionsById.values().stream()
+                .filter(candidate -> candidate.path().equals(storedStatus.path())
+                        || candidate.id().name().equals(ensemble.id().name()))
                 .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(candidate -> replaced(
-                        stored, before, candidate, SourceMessages.renamed(stored.id(), before.path(), candidate.id())));
+                .map(candidate -> holdAndRejectReplacement(
+                        ensemble,
+                        storedStatus,
+                        candidate,
+                        SourceMessages.describeRename(ensemble.id(), storedStatus.path(), candidate.id())));
     }
 
     /** Holds the ensemble, and rejects its replacement. */
-    private static Verdict replaced(StoredEnsemble stored, SourceStatus before, Found replacement, String why) {
-        return Verdict.held(stored.id(), before, new Violation(replacement.path(), 1, 1, "metadata", why))
-                .renamed(replacement.id());
+    private static Verdict holdAndRejectReplacement(
+            StoredEnsemble ensemble, SourceStatus storedStatus, Found replacement, String reason) {
+        return Verdict.holdForViolation(
+                        ensemble.id(), storedStatus, new Violation(replacement.path(), 1, 1, "metadata", reason))
+                .withReplacement(replacement.id());
     }
 
     private boolean isNew(EnsembleId id) {
         return Optional.ofNullable(storedById.get(id))
                 .flatMap(StoredEnsemble::source)
-                .filter(source -> commit.origin().isOf(source) && !SourceState.isReleased(source))
+                .filter(source -> commit.origin().isSourceOf(source) && !SourceState.isReleased(source))
                 .isEmpty();
     }
 
-    private Verdict noLongerDefined(StoredEnsemble stored, SourceStatus before) {
-        String path = before.path();
-        if (stored.spec().deletionPolicy() == DeletionPolicy.Orphan) {
-            return orphan(stored, before, SourceMessages.noLongerDefined(stored.id(), path));
+    private Verdict orphanOrRemove(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        String path = storedStatus.path();
+        if (ensemble.spec().deletionPolicy() == DeletionPolicy.Orphan) {
+            return orphan(ensemble, storedStatus, SourceMessages.describeOrphan(ensemble.id(), path));
         }
-        if (SourceState.isReleased(before) && !unreadSources().isEmpty()) {
+        if (SourceState.isReleased(storedStatus) && !unreadSources().isEmpty()) {
             // An orphan that is running now must still be running once all sources have been read.
-            return Verdict.of(new Hold(stored.id(), before));
+            return Verdict.of(new Hold(ensemble.id(), storedStatus));
         }
-        return reasonNotToRemove(stored, before)
-                .map(why -> orphan(stored, before, SourceMessages.notRemoved(stored.id(), path, why)))
+        return reasonNotToRemove(ensemble, storedStatus)
+                .map(reason -> orphan(
+                        ensemble, storedStatus, SourceMessages.describeSkippedRemoval(ensemble.id(), path, reason)))
                 .orElseGet(() -> Verdict.of(new Remove(
-                        stored.id(),
-                        before.with(SourceState.Removed.name(), SourceMessages.removed(stored.id(), path)))));
+                        ensemble.id(),
+                        storedStatus.with(
+                                SourceState.Removed.name(), SourceMessages.describeRemoval(ensemble.id(), path)))));
     }
 
     /**
      * Postpones a deletion until all other sources have been read, because one of them may define the ensemble. Call
      * this after counting the commit's removals; otherwise they would pass one by one, without a confirmation.
      */
-    Verdict postponed(Verdict verdict) {
-        Set<String> unread = unreadSources();
-        if (unread.isEmpty() || !(verdict.change() instanceof Remove removal)) {
+    Verdict postponeIfNeeded(Verdict verdict) {
+        Set<String> sourceNames = unreadSources();
+        if (sourceNames.isEmpty() || !(verdict.change() instanceof Remove removal)) {
             return verdict;
         }
-        StoredEnsemble stored = storedById.get(removal.id());
-        SourceStatus before = stored.source().orElseThrow();
-        // A confirmation is valid only while the status names its removal, so keep the status.
-        return SourceState.RemovalPending.name().equals(before.state())
-                ? Verdict.of(new Hold(stored.id(), before))
-                : hold(stored, before, SourceMessages.unread(stored.id(), before.path(), unread));
+        StoredEnsemble ensemble = storedById.get(removal.id());
+        SourceStatus storedStatus = ensemble.source().orElseThrow();
+        // A confirmation is valid only while the status records the pending removal, so keep the status.
+        return SourceState.RemovalPending.name().equals(storedStatus.state())
+                ? Verdict.of(new Hold(ensemble.id(), storedStatus))
+                : hold(
+                        ensemble,
+                        storedStatus,
+                        SourceMessages.describeUnreadSources(ensemble.id(), storedStatus.path(), sourceNames));
     }
 
     private Set<String> unreadSources() {
-        Set<String> unread = new TreeSet<>(commit.origin().others().keySet());
-        unread.removeAll(commit.context().read());
-        return unread;
+        Set<String> sourceNames = new TreeSet<>(commit.origin().others().keySet());
+        sourceNames.removeAll(commit.context().read());
+        return sourceNames;
     }
 
     /**
      * Returns why an ensemble with {@code deletionPolicy: Delete} is kept although no file defines it; empty if it may
-     * be removed. A removal cannot be undone, so both the spec and the repository must ask for it beyond doubt.
+     * be removed. A removal cannot be undone, so both the spec and the repository must request it unambiguously.
      */
-    private Optional<String> reasonNotToRemove(StoredEnsemble stored, SourceStatus before) {
-        if (stored.edited()) {
+    private Optional<String> reasonNotToRemove(StoredEnsemble ensemble, SourceStatus storedStatus) {
+        if (ensemble.edited()) {
             return Optional.of("its resource was edited, so its deletion policy may differ from the one in Git");
         }
-        if (before.origin() == null) {
+        if (storedStatus.origin() == null) {
             return Optional.of(
                     "its status records no source, since an older version of ensembled accepted it, so it may not come from "
                             + commit.origin().source());
         }
-        if (!commit.context().mayTouch(stored.id())) {
+        if (!commit.context().canManage(ensemble.id())) {
             return Optional.of("the source " + commit.origin().name() + " may not touch the namespace "
-                    + stored.id().namespace());
+                    + ensemble.id().namespace());
         }
-        Optional<Definition> elsewhere = commit.context().elsewhere(stored.id());
-        if (elsewhere.isPresent()) {
-            return Optional.of("another source defines it (" + elsewhere.get() + ")");
+        Optional<Definition> otherDefinition = commit.context().findOtherDefinition(ensemble.id());
+        if (otherDefinition.isPresent()) {
+            return Optional.of("another source defines it (" + otherDefinition.get() + ")");
         }
-        if (!parsed.files().getOrDefault(before.path(), true)) {
+        if (!parsedCommit.files().getOrDefault(storedStatus.path(), true)) {
             return Optional.of("the file is empty, and still in the repository");
         }
-        if (parsed.ensembles().isEmpty()) {
+        if (parsedCommit.ensembles().isEmpty()) {
             return Optional.of("the commit defines no valid ensemble");
         }
-        if (!parsed.invalidPaths().isEmpty()) {
+        if (!parsedCommit.invalidPaths().isEmpty()) {
             return Optional.of("a file with validation errors may define it ("
-                    + SourceMessages.some(parsed.invalidPaths()) + "); fix the errors first");
+                    + SourceMessages.formatList(parsedCommit.invalidPaths()) + "); fix the errors first");
         }
         return Optional.empty();
     }
 
-    private static Verdict hold(StoredEnsemble stored, SourceStatus before, String why) {
-        return Verdict.of(new Hold(stored.id(), before.with(SourceState.Held.name(), why)));
+    private static Verdict hold(StoredEnsemble ensemble, SourceStatus storedStatus, String reason) {
+        return Verdict.of(new Hold(ensemble.id(), storedStatus.with(SourceState.Held.name(), reason)));
     }
 
     /** Keeps the commit and path of the last good spec, because that spec is still enforced. */
-    private static Verdict orphan(StoredEnsemble stored, SourceStatus before, String why) {
-        return Verdict.of(new Orphan(stored.id(), before.with(SourceState.Orphaned.name(), why)));
+    private static Verdict orphan(StoredEnsemble ensemble, SourceStatus storedStatus, String reason) {
+        return Verdict.of(new Orphan(ensemble.id(), storedStatus.with(SourceState.Orphaned.name(), reason)));
     }
 }

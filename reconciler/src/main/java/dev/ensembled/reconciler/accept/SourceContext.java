@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a source must consider besides its own commit.
+ * The namespace restrictions of a source, and the state of the other sources.
  *
- * @param namespaces the namespaces that the source may manage; empty for all that the installation may manage
+ * @param namespaces the namespaces that the source may manage; empty for all of the installation's namespaces
  * @param definitions the ensembles that the installation's other sources define
  * @param read the names of the other sources that have been read
  */
@@ -27,11 +27,11 @@ public record SourceContext(Set<String> namespaces, Map<EnsembleId, Definition> 
         return new SourceContext(namespaces, definitions, origin.others().keySet());
     }
 
-    boolean mayTouch(EnsembleId id) {
+    boolean canManage(EnsembleId id) {
         return namespaces.isEmpty() || namespaces.contains(id.namespace());
     }
 
-    Optional<Definition> elsewhere(EnsembleId id) {
+    Optional<Definition> findOtherDefinition(EnsembleId id) {
         return Optional.ofNullable(definitions.get(id));
     }
 }

@@ -13,58 +13,64 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The texts of {@code status.source.message}, except for pending removals. They name no commit, because every push
- * would then rewrite every resource.
+ * Builds {@code status.source.message}, except for pending removals. The messages omit the commit id, because otherwise
+ * every push would rewrite every resource.
  */
 final class SourceMessages {
     private static final int MAX_LISTED = 5;
 
     private SourceMessages() {}
 
-    static String held(ParsedCommit parsed, String path) {
-        List<Violation> all = parsed.violations().stream().sorted().toList();
-        List<Violation> own =
-                all.stream().filter(violation -> violation.file().equals(path)).toList();
-        List<Violation> relevant = own.isEmpty() ? all : own;
-        String listed =
-                relevant.stream().limit(MAX_LISTED).map(Violation::toString).collect(Collectors.joining("; "));
-        String rest = relevant.size() > MAX_LISTED ? "; and " + (relevant.size() - MAX_LISTED) + " more" : "";
-        return "The last good spec stays in force until this is fixed: " + listed + rest;
+    static String describeHold(ParsedCommit parsed, String path) {
+        List<Violation> allViolations = parsed.violations().stream().sorted().toList();
+        List<Violation> fileViolations = allViolations.stream()
+                .filter(violation -> violation.file().equals(path))
+                .toList();
+        List<Violation> relevantViolations = fileViolations.isEmpty() ? allViolations : fileViolations;
+        String listing = relevantViolations.stream()
+                .limit(MAX_LISTED)
+                .map(Violation::toString)
+                .collect(Collectors.joining("; "));
+        String suffix = relevantViolations.size() > MAX_LISTED
+                ? "; and " + (relevantViolations.size() - MAX_LISTED) + " more"
+                : "";
+        return "The last good spec stays in force until this is fixed: " + listing + suffix;
     }
 
-    static String held(Violation why) {
-        return "The last good spec stays in force until this is fixed: " + why;
+    static String describeHold(Violation violation) {
+        return "The last good spec stays in force until this is fixed: " + violation;
     }
 
-    static String neededByData(String key) {
+    static String describeRequiredSetting(String key) {
         return "was true and is removed, so the servers would permanently delete znodes with a time to live when they restart:"
                 + " restore " + key + ", or set it to false if there are no such znodes";
     }
 
-    static String noEnsemble(EnsembleId id) {
+    static String describeMissingDefinition(EnsembleId id) {
         return "this file defined the ensemble " + id
                 + ", and its current content defines no ensemble: restore its spec, or remove the file";
     }
 
-    static String renamed(EnsembleId id, String path, EnsembleId other) {
-        return other + " replaces the ensemble " + id + ", which " + path
+    static String describeRename(EnsembleId id, String path, EnsembleId newId) {
+        return newId + " replaces the ensemble " + id + ", which " + path
                 + " defined; neither is changed, since the name and the"
                 + " namespace of an ensemble are immutable. To replace " + id + ", remove it in one commit, and define "
-                + other + " in the next commit";
+                + newId + " in the next commit";
     }
 
-    /** For a file without a namespace, after the default namespace has changed. */
-    static String otherNamespace(EnsembleId id, EnsembleId other) {
-        return "this file defined the ensemble " + id + ", and defines " + other
-                + " instead, since it names no namespace and the default one is " + other.namespace()
+    /** Describes a file without a namespace, after the default namespace has changed. */
+    static String describeNamespaceChange(EnsembleId id, EnsembleId newId) {
+        return "this file defined the ensemble " + id + ", and defines " + newId
+                + " instead, since it names no namespace and the default one is " + newId.namespace()
                 + "; neither is changed. To keep " + id + ", set metadata.namespace to " + id.namespace();
     }
 
-    /** For a file that defines an ensemble owned by a different source or installation. */
-    static String ofAnother(EnsembleId id, SourceStatus status, Origin origin) {
-        Optional<String> sibling = origin.recordedName(status);
-        if (sibling.isPresent()) {
-            return "the ensemble " + id + " was accepted by the source " + sibling.get() + ", " + status.path() + " of "
+    /** Describes a file that defines an ensemble owned by a different source or installation. */
+    static String describeOtherOwner(EnsembleId id, SourceStatus status, Origin origin) {
+        Optional<String> ownerName = origin.recordedName(status);
+        if (ownerName.isPresent()) {
+            return "the ensemble " + id + " was accepted by the source " + ownerName.get() + ", " + status.path()
+                    + " of "
                     + status.origin() + ", and is not taken over by the source " + origin.name() + ", "
                     + origin.source() + ": remove it here; or remove it there, and it is then taken over";
         }
@@ -74,60 +80,60 @@ final class SourceMessages {
                 + " follows that source any longer: " + releaseCommand(id);
     }
 
-    /** For an ensemble that several sources define. */
-    static String contended(Found file, Origin origin, Definition other, boolean owned) {
+    /** Describes an ensemble that is defined by several sources. */
+    static String describeConflict(Found file, Origin origin, Definition otherDefinition, boolean isOwned) {
         return "the ensemble " + file.id() + " is defined by the source " + origin.name() + ", " + file.path() + " of "
-                + origin.source() + ", and by the " + other
-                + (owned
+                + origin.source() + ", and by the " + otherDefinition
+                + (isOwned
                         ? "; the source " + origin.name() + " accepted it, and no change of it is accepted"
                         : "; no definition is used")
                 + " until only one remains: remove one of them";
     }
 
-    /** For an ensemble whose source is no longer configured. The text is the same whichever source reports it. */
-    static String released(EnsembleId id, SourceStatus status) {
+    /** Describes an ensemble whose source is no longer configured. Every source reports the same message. */
+    static String describeUnconfiguredSource(EnsembleId id, SourceStatus status) {
         return "The last good spec stays in force: it was accepted from " + status.origin() + " ("
                 + status.installation() + "), a source that ensembled does not follow any longer. "
-                + keep(id) + "; to remove it, run " + releaseCommand(id)
+                + keepInstructions(id) + "; to remove it, run " + releaseCommand(id)
                 + ", set spec.deletionPolicy to Delete in its ZooKeeperEnsemble resource, and then delete the resource.";
     }
 
-    static String otherSource(EnsembleId id, SourceStatus status, Origin origin) {
+    static String describeSourceChange(EnsembleId id, SourceStatus status, Origin origin) {
         return "It was accepted from " + status.origin() + ", and ensembled now follows " + origin.source()
-                + ", which does not define it; it keeps running. " + redefinition(id);
+                + ", which does not define it; it keeps running. " + redefineInstructions(id);
     }
 
-    static String hidden(String path) {
+    static String describeHiddenFile(String path) {
         return "The last good spec stays in force: " + path
                 + " is now in a submodule or behind a symbolic link, which are not followed. Restore the file itself.";
     }
 
-    static String unread(EnsembleId id, String path, Set<String> sources) {
+    static String describeUnreadSources(EnsembleId id, String path, Set<String> sources) {
         return "The last good spec stays in force: " + path + " no longer defines " + id
                 + ", which is not removed before the source " + String.join(", ", sources)
                 + " has been read, since it may define it.";
     }
 
-    static String noLongerDefined(EnsembleId id, String path) {
-        return path + " no longer defines it; it keeps running. " + redefinition(id);
+    static String describeOrphan(EnsembleId id, String path) {
+        return path + " no longer defines it; it keeps running. " + redefineInstructions(id);
     }
 
-    static String notRemoved(EnsembleId id, String path, String why) {
-        return path + " no longer defines it, and its deletionPolicy is Delete, but it is not removed: " + why + ". "
-                + keep(id) + "; to remove it, delete its ZooKeeperEnsemble resource.";
+    static String describeSkippedRemoval(EnsembleId id, String path, String reason) {
+        return path + " no longer defines it, and its deletionPolicy is Delete, but it is not removed: " + reason + ". "
+                + keepInstructions(id) + "; to remove it, delete its ZooKeeperEnsemble resource.";
     }
 
-    static String removed(EnsembleId id, String path) {
+    static String describeRemoval(EnsembleId id, String path) {
         return path + " no longer defines " + id + ", and its deletionPolicy is Delete";
     }
 
     /** Lists the first few names, in order. */
-    static String some(Collection<String> names) {
-        String listed = names.stream().sorted().limit(MAX_LISTED).collect(Collectors.joining(", "));
-        return names.size() > MAX_LISTED ? listed + " and " + (names.size() - MAX_LISTED) + " more" : listed;
+    static String formatList(Collection<String> names) {
+        String listing = names.stream().sorted().limit(MAX_LISTED).collect(Collectors.joining(", "));
+        return names.size() > MAX_LISTED ? listing + " and " + (names.size() - MAX_LISTED) + " more" : listing;
     }
 
-    private static String keep(EnsembleId id) {
+    private static String keepInstructions(EnsembleId id) {
         return "To keep it, define " + id + " in a file again";
     }
 
@@ -138,7 +144,8 @@ final class SourceMessages {
     /**
      * Recommends {@code Delete}, because with any other policy the servers keep running after the resource is deleted.
      */
-    private static String redefinition(EnsembleId id) {
-        return keep(id) + "; to remove it, define it with deletionPolicy: Delete, and then remove the file.";
+    private static String redefineInstructions(EnsembleId id) {
+        return keepInstructions(id)
+                + "; to remove it, define it with deletionPolicy: Delete, and then remove the file.";
     }
 }

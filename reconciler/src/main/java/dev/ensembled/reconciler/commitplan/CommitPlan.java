@@ -60,39 +60,40 @@ public record CommitPlan(
 
     /** Returns a plan whose result is derived from its parts. */
     public static CommitPlan of(List<Violation> violations, List<EnsemblePlan> ensembles, List<String> notes) {
-        return new CommitPlan(API_VERSION, KIND, result(violations, ensembles), violations, ensembles, notes);
+        return new CommitPlan(API_VERSION, KIND, deriveResult(violations, ensembles), violations, ensembles, notes);
     }
 
-    private static Result result(List<Violation> violations, List<EnsemblePlan> ensembles) {
+    private static Result deriveResult(List<Violation> violations, List<EnsemblePlan> ensembles) {
         if (!violations.isEmpty()) {
             return Result.INVALID;
         }
         if (ensembles.stream().anyMatch(EnsemblePlan::isRefused)) {
             return Result.REFUSED;
         }
-        return ensembles.stream().anyMatch(EnsemblePlan::changesAnything) ? Result.CHANGES : Result.NO_CHANGES;
+        return ensembles.stream().anyMatch(EnsemblePlan::hasChanges) ? Result.CHANGES : Result.NO_CHANGES;
     }
 
     /**
-     * Returns the part of the plan that concerns the given files. Changing those files does not cause anything else
-     * that is in the repository or the store.
+     * Returns the part of the plan that concerns the given files. The rest of the plan is not caused by changes to
+     * those files.
      */
-    public CommitPlan about(Predicate<String> files) {
-        List<Violation> own =
-                violations.stream().filter(each -> files.test(each.file())).toList();
-        List<String> all = new ArrayList<>(notes);
-        if (own.size() < violations.size()) {
-            all.add("errors in other files are omitted: " + (violations.size() - own.size()));
+    public CommitPlan about(Predicate<String> fileFilter) {
+        List<Violation> matchingViolations = violations.stream()
+                .filter(violation -> fileFilter.test(violation.file()))
+                .toList();
+        List<String> allNotes = new ArrayList<>(notes);
+        if (matchingViolations.size() < violations.size()) {
+            allNotes.add("errors in other files are omitted: " + (violations.size() - matchingViolations.size()));
         }
         return of(
-                own,
+                matchingViolations,
                 ensembles.stream()
-                        .filter(each -> each.file() != null && files.test(each.file()))
+                        .filter(ensemble -> ensemble.file() != null && fileFilter.test(ensemble.file()))
                         .toList(),
-                all);
+                allNotes);
     }
 
-    /** Returns the plan with more notes. */
+    /** Returns a copy with additional notes. */
     public CommitPlan with(List<String> moreNotes) {
         return of(
                 violations,
@@ -100,7 +101,7 @@ public record CommitPlan(
                 Stream.concat(notes.stream(), moreNotes.stream()).toList());
     }
 
-    /** Whether this version understands the document, which a different version of ensembled may have written. */
+    /** Whether this version of ensembled supports the document, which may have been written by a different version. */
     @JsonIgnore
     public boolean isKnown() {
         return API_VERSION.equals(apiVersion) && KIND.equals(kind) && result != null;

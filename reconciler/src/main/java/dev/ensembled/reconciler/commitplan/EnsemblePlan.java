@@ -86,25 +86,46 @@ public record EnsemblePlan(
      * update.
      */
     public EnsemblePlan with(List<Violation> warnings) {
-        List<String> shown = warnings.stream()
-                .filter(note -> action == Action.CREATE
-                        || (action == Action.UPDATE && note.field().startsWith("spec.")))
+        List<String> relevantWarnings = warnings.stream()
+                .filter(warning -> action == Action.CREATE
+                        || (action == Action.UPDATE && warning.field().startsWith("spec.")))
                 .map(Violation::toString)
                 .toList();
         return new EnsemblePlan(
-                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, findings, shown);
+                id,
+                file,
+                action,
+                reason,
+                relocation,
+                changes,
+                steps,
+                ending,
+                afterGate,
+                evictions,
+                findings,
+                relevantWarnings);
     }
 
     /**
-     * Returns this plan with the findings in the status, if it would restart a server. Evictions count too, because they are also tried
-     * for the restarts that a closed gate hides.
+     * Returns a copy with the findings from the status, if the plan would restart a server. Dry-run evictions count as
+     * restarts, because they also cover the restarts behind a closed gate.
      */
     public EnsemblePlan withFindingsIn(EnsembleStatus status) {
-        boolean restartsAServer =
-                restarts() > 0 || (afterGate != null && afterGate.restarts() > 0) || !evictions.isEmpty();
-        List<ReportedFinding> shown = restartsAServer ? ReportedFinding.ofVitalSigns(status) : List.of();
+        boolean hasRestarts = restarts() > 0 || (afterGate != null && afterGate.restarts() > 0) || !evictions.isEmpty();
+        List<ReportedFinding> relevantFindings = hasRestarts ? ReportedFinding.ofVitalSigns(status) : List.of();
         return new EnsemblePlan(
-                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, shown, notes);
+                id,
+                file,
+                action,
+                reason,
+                relocation,
+                changes,
+                steps,
+                ending,
+                afterGate,
+                evictions,
+                relevantFindings,
+                notes);
     }
 
     /** Whether the change is rejected. */
@@ -122,13 +143,13 @@ public record EnsemblePlan(
         return Objects.requireNonNullElse(action == Action.REFUSE ? reason : ending.reason(), "");
     }
 
-    /** Whether the plan is worth showing: it changes something, or has a reason to report. */
+    /** Whether the plan should be displayed, because it changes something or has a reason to report. */
     @JsonIgnore
     public boolean isOfInterest() {
-        return changesAnything() || reason != null;
+        return hasChanges() || reason != null;
     }
 
-    boolean changesAnything() {
+    boolean hasChanges() {
         return action != Action.KEEP || !steps.isEmpty();
     }
 
@@ -142,8 +163,9 @@ public record EnsemblePlan(
     @JsonIgnore
     public OptionalLong expectedSeconds() {
         List<PlannedStep> restarts = steps.stream().filter(PlannedStep::restart).toList();
-        boolean known = !restarts.isEmpty() && restarts.stream().allMatch(step -> step.expectedSeconds() != null);
-        return known
+        boolean hasEstimates =
+                !restarts.isEmpty() && restarts.stream().allMatch(step -> step.expectedSeconds() != null);
+        return hasEstimates
                 ? OptionalLong.of(restarts.stream()
                         .mapToLong(PlannedStep::expectedSeconds)
                         .sum())

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Renders a plan as Markdown for a pull request comment. The files are untrusted input, so every text is either put in
- * a code span or has all characters escaped that Markdown, HTML or a Git provider would interpret.
+ * Renders a plan as Markdown for a pull request comment. The files are untrusted input, so all text is either wrapped
+ * in a code span or escaped for Markdown, HTML and the Git provider.
  */
 public final class PlanMarkdown {
     /** Git providers limit the length of comments, GitHub to 65,536 characters. */
@@ -28,90 +28,91 @@ public final class PlanMarkdown {
     public static String of(CommitPlan plan) {
         PlanMarkdown markdown = new PlanMarkdown();
         markdown.write(plan);
-        return markdown.truncated();
+        return markdown.toTruncatedString();
     }
 
-    private void line(String text) {
+    private void writeLine(String text) {
         out.append(text).append('\n');
     }
 
-    private String truncated() {
+    private String toTruncatedString() {
         if (out.length() <= MAX_CHARACTERS) {
             return out.toString();
         }
-        String kept = out.substring(0, MAX_CHARACTERS);
-        return kept.substring(0, kept.lastIndexOf("\n\n") + 1)
+        String prefix = out.substring(0, MAX_CHARACTERS);
+        return prefix.substring(0, prefix.lastIndexOf("\n\n") + 1)
                 + "\nThe plan is too long for a comment; run `ensembled plan` to see the rest.\n";
     }
 
     private void write(CommitPlan plan) {
-        line("### " + PlanSummary.of(plan));
+        writeLine("### " + PlanSummary.of(plan));
         if (!plan.violations().isEmpty()) {
-            line("");
+            writeLine("");
             plan.violations().stream()
                     .limit(MAX_VIOLATIONS)
-                    .forEach(violation -> line("- " + code(violation.toString())));
+                    .forEach(violation -> writeLine("- " + formatCode(violation.toString())));
             if (plan.violations().size() > MAX_VIOLATIONS) {
-                line("- and " + (plan.violations().size() - MAX_VIOLATIONS) + " more");
+                writeLine("- and " + (plan.violations().size() - MAX_VIOLATIONS) + " more");
             }
         }
         plan.ensembles().stream().filter(EnsemblePlan::isOfInterest).forEach(this::write);
-        plan.notes().forEach(note -> line("\nNote: " + text(note)));
+        plan.notes().forEach(note -> writeLine("\nNote: " + escape(note)));
     }
 
     private void write(EnsemblePlan plan) {
-        line("\n#### " + code(plan.id().toString()) + ": " + PlanSummary.of(plan));
+        writeLine("\n#### " + formatCode(plan.id().toString()) + ": " + PlanSummary.of(plan));
         if (plan.reason() != null) {
-            line("\n" + text(plan.reason()));
+            writeLine("\n" + escape(plan.reason()));
         }
-        plan.findings().forEach(finding -> line("\n**At risk**: " + text(finding.line())));
+        plan.findings().forEach(finding -> writeLine("\n**At risk**: " + escape(finding.line())));
         if (!plan.changes().isEmpty()) {
-            line("\n| Field | Before | After |\n| --- | --- | --- |");
+            writeLine("\n| Field | Before | After |\n| --- | --- | --- |");
             plan.changes()
-                    .forEach(change -> line("| " + cell(change.path()) + " | " + cell(change.before()) + " | "
-                            + cell(change.after()) + " |"));
+                    .forEach(change -> writeLine("| " + formatCell(change.path()) + " | " + formatCell(change.before())
+                            + " | " + formatCell(change.after()) + " |"));
         }
         row = 0;
         writeTable(plan.steps());
-        writeEnding(plan);
+        writeResult(plan);
         if (plan.afterGate() != null) {
-            line("\n" + text(PlanSummary.of(plan.afterGate())) + ":");
+            writeLine("\n" + escape(PlanSummary.of(plan.afterGate())) + ":");
             writeTable(plan.afterGate().steps());
             writeHold(plan.afterGate().ending());
         }
         plan.evictions().stream()
-                .filter(trial -> !trial.allowed())
-                .forEach(trial -> line("\nThe eviction of " + code(trial.instance()) + " would be blocked now: "
-                        + text(Objects.requireNonNullElse(trial.message(), ""))));
-        plan.notes().forEach(note -> line("\nNote: " + text(note)));
+                .filter(eviction -> !eviction.allowed())
+                .forEach(eviction -> writeLine("\nThe eviction of " + formatCode(eviction.instance())
+                        + " would be blocked now: " + escape(Objects.requireNonNullElse(eviction.message(), ""))));
+        plan.notes().forEach(note -> writeLine("\nNote: " + escape(note)));
     }
 
     private void writeTable(List<PlannedStep> steps) {
         if (!steps.isEmpty()) {
-            line(
+            writeLine(
                     "\n| | Step | Role | Why | More voters that may fail | Takes |\n| --- | --- | --- | --- | --- | --- |");
             steps.stream().filter(PlannedStep::isOfInterest).forEach(this::write);
         }
     }
 
     private void write(PlannedStep step) {
-        step.waits().forEach(wait -> line("| | wait: " + text(PlanSummary.of(wait)) + " | | | | |"));
+        step.waits().forEach(wait -> writeLine("| | wait: " + escape(PlanSummary.of(wait)) + " | | | | |"));
         row++;
-        line("| " + row + " | " + text(step.step()) + " | " + text(orEmpty(step.role())) + " | "
-                + text(PlanSummary.why(step)) + " | "
+        writeLine("| " + row + " | " + escape(step.step()) + " | " + escape(orEmpty(step.role())) + " | "
+                + escape(PlanSummary.why(step)) + " | "
                 + (step.votersThatMayFail() == null || !step.restart() ? "" : step.votersThatMayFail()) + " | "
-                + text(PlanSummary.takes(step)) + " |");
+                + escape(PlanSummary.takes(step)) + " |");
     }
 
-    private void writeEnding(EnsemblePlan plan) {
+    private void writeResult(EnsemblePlan plan) {
         PlannedEnding ending = plan.ending();
         if (ending == null) {
             return;
         }
-        OptionalLong expected = plan.expectedSeconds();
+        OptionalLong expectedSeconds = plan.expectedSeconds();
         if (ending.kind() == Kind.DONE) {
-            if (expected.isPresent()) {
-                line("\nThe restarts take about " + PlanSummary.duration(expected.getAsLong()) + " together.");
+            if (expectedSeconds.isPresent()) {
+                writeLine("\nThe restarts take about " + PlanSummary.duration(expectedSeconds.getAsLong())
+                        + " together.");
             }
         } else {
             writeHold(ending);
@@ -120,7 +121,7 @@ public final class PlanMarkdown {
 
     private void writeHold(PlannedEnding ending) {
         if (ending.kind() != Kind.DONE) {
-            line("\n**" + PlanSummary.of(ending) + "**: " + text(orEmpty(ending.reason())));
+            writeLine("\n**" + PlanSummary.of(ending) + "**: " + escape(orEmpty(ending.reason())));
         }
     }
 
@@ -128,27 +129,27 @@ public final class PlanMarkdown {
         return Objects.requireNonNullElse(text, "");
     }
 
-    /** A code span for a table cell. Pipes are escaped, because they would end the cell. */
-    private static String cell(String raw) {
-        return raw == null ? "" : code(raw).replace("|", "\\|");
+    /** Formats a code span for a table cell. Pipes are escaped, because they would end the cell. */
+    private static String formatCell(String rawText) {
+        return rawText == null ? "" : formatCode(rawText).replace("|", "\\|");
     }
 
-    /** A code span; its fence is longer than any sequence of backticks in the text. */
-    private static String code(String raw) {
-        String shown = SafeText.of(raw);
-        if (shown.isBlank()) {
+    /** Formats a code span, using a fence that is longer than any sequence of backticks in the text. */
+    private static String formatCode(String rawText) {
+        String safeText = SafeText.of(rawText);
+        if (safeText.isBlank()) {
             return "";
         }
-        int longest = List.of(shown.split("[^`]+", -1)).stream()
+        int maxBackticks = List.of(safeText.split("[^`]+", -1)).stream()
                 .mapToInt(String::length)
                 .max()
                 .orElse(0);
-        String fence = "`".repeat(longest + 1);
-        return longest == 0 ? fence + shown + fence : fence + " " + shown + " " + fence;
+        String fence = "`".repeat(maxBackticks + 1);
+        return maxBackticks == 0 ? fence + safeText + fence : fence + " " + safeText + " " + fence;
     }
 
-    private static String text(String raw) {
-        return SafeText.of(raw)
+    private static String escape(String rawText) {
+        return SafeText.of(rawText)
                 .chars()
                 .mapToObj(character -> "\\`*_{}[]<>()#+!|~@&".indexOf(character) < 0
                         ? Character.toString(character)

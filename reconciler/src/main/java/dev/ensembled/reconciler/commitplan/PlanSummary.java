@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The short texts that all renderings of a plan share. */
+/** Short descriptions that are shared by all output formats of a plan. */
 public final class PlanSummary {
     private static final long MINUTE = 60;
     private static final String WINDOW = Gate.WINDOW.toString();
@@ -28,100 +28,103 @@ public final class PlanSummary {
 
     private PlanSummary() {}
 
-    /** Returns one line about the whole plan. */
+    /** Returns a one-line summary of the whole plan. */
     public static String of(CommitPlan plan) {
-        String counts = counts(plan);
+        String counts = formatCounts(plan);
         return switch (plan.result()) {
             case NO_CHANGES -> "Nothing to do";
             case CHANGES -> "Plan: " + counts;
-            case INVALID -> "Invalid: " + count(plan.violations().size(), "violation") + joined(counts);
+            case INVALID -> "Invalid: " + pluralize(plan.violations().size(), "violation") + asSuffix(counts);
             case REFUSED -> "Refused: " + counts;
         };
     }
 
-    private static String joined(String counts) {
+    private static String asSuffix(String counts) {
         return counts.isEmpty() ? "" : "; " + counts;
     }
 
-    private static String counts(CommitPlan plan) {
+    private static String formatCounts(CommitPlan plan) {
         Map<Action, Long> actions = plan.ensembles().stream()
-                .filter(EnsemblePlan::changesAnything)
+                .filter(EnsemblePlan::hasChanges)
                 .collect(Collectors.groupingBy(
                         EnsemblePlan::action, () -> new EnumMap<>(Action.class), Collectors.counting()));
         List<String> parts = new ArrayList<>();
-        actions.forEach((action, number) -> parts.add(count(number, "ensemble") + " " + ACTIONS.get(action)));
+        actions.forEach((action, number) -> parts.add(pluralize(number, "ensemble") + " " + ACTIONS.get(action)));
         long restarts =
                 plan.ensembles().stream().mapToLong(EnsemblePlan::restarts).sum();
         if (restarts > 0) {
-            parts.add(count(restarts, "restart"));
+            parts.add(pluralize(restarts, "restart"));
         }
         long outages = plan.ensembles().stream().filter(PlanSummary::isOutage).count();
         if (outages > 0) {
-            parts.add(count(outages, "outage"));
+            parts.add(pluralize(outages, "outage"));
         }
         return String.join(", ", parts);
     }
 
-    /** Returns what happens to an ensemble, in a few words. */
+    /** Briefly describes what happens to an ensemble. */
     public static String of(EnsemblePlan plan) {
         long restarts = plan.restarts();
-        long later = plan.afterGate() == null ? 0 : plan.afterGate().restarts();
-        String steps = restarts == 0 ? "" : ", " + count(restarts, "restart");
-        String held = later == 0
+        long deferredRestarts = plan.afterGate() == null ? 0 : plan.afterGate().restarts();
+        String steps = restarts == 0 ? "" : ", " + pluralize(restarts, "restart");
+        String deferredText = deferredRestarts == 0
                 ? ""
-                : ", " + count(later, restarts == 0 ? "restart" : "more restart") + " " + condition(plan.afterGate());
-        String stop = stopOrStart(plan);
-        boolean quiet = plan.action() == Action.UPDATE && restarts == 0 && later == 0 && stop.isEmpty();
-        return ACTIONS.get(plan.action()) + (quiet ? ", no restart" : stop + steps + held);
+                : ", " + pluralize(deferredRestarts, restarts == 0 ? "restart" : "more restart") + " "
+                        + describeCondition(plan.afterGate());
+        String stopText = describeStopOrStart(plan);
+        boolean isNonDisruptive =
+                plan.action() == Action.UPDATE && restarts == 0 && deferredRestarts == 0 && stopText.isEmpty();
+        return ACTIONS.get(plan.action()) + (isNonDisruptive ? ", no restart" : stopText + steps + deferredText);
     }
 
-    private static String stopOrStart(EnsemblePlan plan) {
+    private static String describeStopOrStart(EnsemblePlan plan) {
         if (isOutage(plan)) {
             return ", OUTAGE: all servers stop";
         }
-        if (takes(plan, StepKind.KeepingStopped)) {
+        if (hasStep(plan, StepKind.KeepingStopped)) {
             return ", no server runs";
         }
-        return takes(plan, StepKind.StartingServers) ? ", all servers start" : "";
+        return hasStep(plan, StepKind.StartingServers) ? ", all servers start" : "";
     }
 
     /**
-     * Also true if the planned steps end before the stop, for example at a member that is down. An approval is then all
-     * that the stop needs.
+     * Whether the plan stops all servers. This includes plans whose steps end before the stop, for example because a
+     * member is down, since the stop then needs only an approval.
      */
     private static boolean isOutage(EnsemblePlan plan) {
-        boolean requestsStop = plan.changes().stream()
+        boolean isStopRequested = plan.changes().stream()
                 .anyMatch(change -> change.path().equals("stopped") && "true".equals(change.after()));
-        return takes(plan, StepKind.StoppingServers)
-                || (requestsStop
+        return hasStep(plan, StepKind.StoppingServers)
+                || (isStopRequested
                         && plan.action() == Action.UPDATE
                         && !plan.isRefused()
-                        && !takes(plan, StepKind.KeepingStopped));
+                        && !hasStep(plan, StepKind.KeepingStopped));
     }
 
     /** Whether the plan has a step of this kind, before or after a gate. */
-    private static boolean takes(EnsemblePlan plan, StepKind kind) {
+    private static boolean hasStep(EnsemblePlan plan, StepKind kind) {
         return Stream.concat(
                         plan.steps().stream(),
-                        Stream.ofNullable(plan.afterGate()).flatMap(after -> after.steps().stream()))
+                        Stream.ofNullable(plan.afterGate()).flatMap(continuation -> continuation.steps().stream()))
                 .anyMatch(step -> step.kind().equals(kind.name()));
     }
 
     /** Returns the condition under which the steps after a gate are taken. */
-    private static String condition(PlannedContinuation after) {
-        return "once " + gates(after) + (after.gates().size() == 1 ? " is open" : " are open");
+    private static String describeCondition(PlannedContinuation continuation) {
+        return "once " + formatGates(continuation) + (continuation.gates().size() == 1 ? " is open" : " are open");
     }
 
     /** Returns the title for the steps after a gate. */
-    public static String of(PlannedContinuation after) {
-        return "As if " + gates(after) + " were open";
+    public static String of(PlannedContinuation continuation) {
+        return "As if " + formatGates(continuation) + " were open";
     }
 
-    private static String gates(PlannedContinuation after) {
-        return (after.gates().size() == 1 ? "the gate " : "the gates ") + String.join(", ", after.gates());
+    private static String formatGates(PlannedContinuation continuation) {
+        return (continuation.gates().size() == 1 ? "the gate " : "the gates ")
+                + String.join(", ", continuation.gates());
     }
 
-    /** Returns how a rollout would end, in a few words. */
+    /** Briefly describes the expected result of a rollout. */
     public static String of(PlannedEnding ending) {
         String gate = ending.gate() == null ? "" : " at the gate " + ending.gate();
         return switch (ending.kind()) {
@@ -157,7 +160,7 @@ public final class PlanSummary {
         return seconds < MINUTE ? seconds + " s" : seconds / MINUTE + " min " + seconds % MINUTE + " s";
     }
 
-    private static String count(long number, String noun) {
+    private static String pluralize(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * The steps that would follow if the gate that holds a plan were open.
+ * The steps that would follow if the gate that is blocking a plan were open.
  *
- * @param gates the gates that are assumed to be open, in the order in which they would hold the rollout
- * @param steps the steps, whose numbers continue those of the plan
- * @param ending how the rollout would then end
+ * @param gates the gates that are assumed to be open, in the order in which they would block the rollout
+ * @param steps the remaining steps, numbered consecutively after the plan's own steps
+ * @param ending the expected result of the rollout after these steps
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record PlannedContinuation(List<String> gates, List<PlannedStep> steps, PlannedEnding ending) {

@@ -5,22 +5,22 @@ import dev.ensembled.reconciler.forecast.Ending;
 import java.util.Objects;
 
 /**
- * How the rollout would end.
+ * The expected result of a rollout.
  *
- * @param gate the gate that would hold the rollout; null if none would
+ * @param gate the gate that would block the rollout; null if there is none
  * @param reason the explanation and remedy, for display; null if the rollout would complete
  * @param docs a link to the gate's documentation; null if there is no gate
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PlannedEnding(Kind kind, String gate, String reason, String docs) {
 
-    /** How a rollout may end. */
+    /** The possible results of a rollout. */
     public enum Kind {
         /** The ensemble would match its spec. */
         DONE,
-        /** A gate would hold the rollout until the ensemble or the cluster changes. */
+        /** A gate would block the rollout until the ensemble or the cluster changes. */
         HELD,
-        /** A gate would hold the rollout until the user acts. */
+        /** A gate would block the rollout until the user intervenes. */
         STALLED,
         /** The spec would be rejected, and nothing would change. */
         REFUSED

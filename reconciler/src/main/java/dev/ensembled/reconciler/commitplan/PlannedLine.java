@@ -15,78 +15,84 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One line about the rollout of an accepted commit, such as {@code commit 1a2b3c4d5e: 3 restarts (1, 3, then leader 2);
- * config.maxClientCnxns 200 -> 201}. Pure.
+ * Formats a one-line summary of an accepted commit's rollout, such as {@code commit 1a2b3c4d5e: 3 restarts (1, 3, then
+ * leader 2); config.maxClientCnxns 200 -> 201}.
  */
 public final class PlannedLine {
-    private static final int SHORT_COMMIT = 10;
-    private static final int SHOWN_CHANGES = 5;
+    private static final int SHORT_COMMIT_LENGTH = 10;
+    private static final int MAX_LISTED_CHANGES = 5;
     private static final int MAX_VALUE_LENGTH = 60;
 
     private PlannedLine() {}
 
     /**
-     * Returns the line.
+     * Returns the summary line.
      *
      * @param forecast the forecast after the spec's objects were applied
-     * @param continuation what would follow if the gate that ends the forecast were open
+     * @param continuation the steps that would follow if the blocking gate were open
      */
     public static String of(
             String commit, List<SpecChange> changes, Forecast forecast, Optional<Continuation> continuation) {
         List<String> parts = new ArrayList<>();
-        boolean nothingBefore = continuation.isPresent() && forecast.steps().isEmpty();
-        if (!nothingBefore) {
-            parts.add(steps(forecast.steps()));
+        boolean isBlockedAtStart = continuation.isPresent() && forecast.steps().isEmpty();
+        if (!isBlockedAtStart) {
+            parts.add(describeSteps(forecast.steps()));
         }
         continuation.ifPresentOrElse(
-                after -> parts.add(steps(after.steps()) + " once " + gates(after.opened()) + " open"),
-                () -> held(forecast.ending()).ifPresent(parts::add));
+                remainder -> parts.add(
+                        describeSteps(remainder.steps()) + " once " + describeGates(remainder.opened()) + " open"),
+                () -> describeBlocker(forecast.ending()).ifPresent(parts::add));
         parts.addAll(changes.stream()
-                .limit(SHOWN_CHANGES)
-                .map(change -> change.path() + " " + value(change.before()) + " -> " + value(change.after()))
+                .limit(MAX_LISTED_CHANGES)
+                .map(change ->
+                        change.path() + " " + formatValue(change.before()) + " -> " + formatValue(change.after()))
                 .toList());
-        if (changes.size() > SHOWN_CHANGES) {
-            parts.add((changes.size() - SHOWN_CHANGES) + " more changes of the spec");
+        if (changes.size() > MAX_LISTED_CHANGES) {
+            parts.add((changes.size() - MAX_LISTED_CHANGES) + " more changes of the spec");
         }
-        String shortened = commit.length() > SHORT_COMMIT ? commit.substring(0, SHORT_COMMIT) : commit;
-        return SafeText.of("commit " + shortened + ": " + String.join("; ", parts));
+        String shortCommit = commit.length() > SHORT_COMMIT_LENGTH ? commit.substring(0, SHORT_COMMIT_LENGTH) : commit;
+        return SafeText.of("commit " + shortCommit + ": " + String.join("; ", parts));
     }
 
-    private static String steps(List<ForecastStep> steps) {
+    private static String describeSteps(List<ForecastStep> steps) {
         List<ForecastStep> restarts = steps.stream()
                 .filter(step -> step.step().kind().restartsMember())
                 .toList();
-        long others = steps.stream()
+        long otherStepCount = steps.stream()
                 .filter(step ->
                         !step.step().kind().restartsMember() && step.step().kind() != StepKind.RunningSanityTest)
                 .count();
         String text = restarts.isEmpty()
                 ? "no restart"
-                : restarts.size() + (restarts.size() == 1 ? " restart" : " restarts") + " (" + members(restarts) + ")";
-        String all = others == 0 ? text : text + ", " + others + (others == 1 ? " other step" : " other steps");
-        boolean stops = steps.stream().anyMatch(step -> step.step().kind() == StepKind.StoppingServers);
-        return stops ? "an outage, since all servers stop (" + all + ")" : all;
+                : restarts.size() + (restarts.size() == 1 ? " restart" : " restarts") + " (" + listMembers(restarts)
+                        + ")";
+        String summary = otherStepCount == 0
+                ? text
+                : text + ", " + otherStepCount + (otherStepCount == 1 ? " other step" : " other steps");
+        boolean isOutage = steps.stream().anyMatch(step -> step.step().kind() == StepKind.StoppingServers);
+        return isOutage ? "an outage, since all servers stop (" + summary + ")" : summary;
     }
 
-    private static String members(List<ForecastStep> restarts) {
+    private static String listMembers(List<ForecastStep> restarts) {
         StringBuilder members = new StringBuilder();
         for (ForecastStep restart : restarts) {
-            boolean leads = restart.role().filter(role -> role == Role.LEADER).isPresent();
-            boolean first = members.isEmpty();
-            members.append(first ? "" : ", ")
-                    .append(leads && !first ? "then " : "")
-                    .append(leads ? "leader " : "")
+            boolean isLeader =
+                    restart.role().filter(role -> role == Role.LEADER).isPresent();
+            boolean isFirst = members.isEmpty();
+            members.append(isFirst ? "" : ", ")
+                    .append(isLeader && !isFirst ? "then " : "")
+                    .append(isLeader ? "leader " : "")
                     .append(restart.step().affectedMember().orElseThrow());
         }
         return members.toString();
     }
 
-    private static String gates(List<Gate> gates) {
+    private static String describeGates(List<Gate> gates) {
         String names = gates.stream().map(Gate::toString).collect(Collectors.joining(", "));
         return gates.size() == 1 ? "the gate " + names + " is" : "the gates " + names + " are";
     }
 
-    private static Optional<String> held(Ending ending) {
+    private static Optional<String> describeBlocker(Ending ending) {
         return ending.accept(new Ending.Visitor<>() {
             @Override
             public Optional<String> visit(Ending.Done done) {
@@ -105,7 +111,7 @@ public final class PlannedLine {
         });
     }
 
-    private static String value(Optional<String> value) {
+    private static String formatValue(Optional<String> value) {
         return value.map(text -> text.length() > MAX_VALUE_LENGTH ? text.substring(0, MAX_VALUE_LENGTH) + "..." : text)
                 .orElse("(unset)");
     }

@@ -51,7 +51,7 @@ public record PlannedStep(
      */
     public record TimedGate(String gate, String until, long seconds, String docs) {}
 
-    /** The kind of the sanity test, which runs between all other steps. */
+    /** The step kind of the sanity test, which runs between all other steps. */
     private static final String SANITY_TEST = "RunningSanityTest";
 
     public PlannedStep {
@@ -59,7 +59,7 @@ public record PlannedStep(
         waits = waits == null ? List.of() : List.copyOf(waits);
     }
 
-    /** Whether the step is worth a row in a table. */
+    /** Whether the step should be listed in the plan's table. */
     @JsonIgnore
     public boolean isOfInterest() {
         return !SANITY_TEST.equals(kind);

@@ -13,13 +13,13 @@ import java.util.Objects;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Relocation(Kind kind, EnsembleId ensemble, String file) {
 
-    /** What was changed. */
+    /** The type of relocation. */
     public enum Kind {
         /** The same ensemble is now defined in a different file. */
         MOVED_FROM,
-        /** The ensemble would be created, and looks like the new name of one that is no longer defined. */
+        /** The ensemble would be created, and appears to replace an ensemble that is no longer defined. */
         RENAMED_FROM,
-        /** The ensemble is no longer defined, and looks like the old name of one that would be created. */
+        /** The ensemble is no longer defined, and appears to be replaced by an ensemble that would be created. */
         RENAMED_TO
     }
 

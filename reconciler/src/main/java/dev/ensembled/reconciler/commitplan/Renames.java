@@ -20,13 +20,14 @@ import java.util.stream.Collectors;
  * Detects apparent renames: one ensemble disappears from the repository while a new one appears. The name and namespace
  * of an ensemble are immutable, so a rename creates a second ensemble without the data of the first. Each ensemble is
  * matched at most once, by the strongest evidence first: the same name in a different namespace, then the same file,
- * then an equal spec. Pure.
+ * then an equal spec.
  */
 final class Renames {
     private static final List<BiPredicate<Gone, Found>> HEURISTICS = List.of(
-            (gone, created) -> gone.id().name().equals(created.id().name()),
-            (gone, created) -> created.path().equals(gone.file()),
-            (gone, created) -> created.resource().getSpec().equals(gone.spec()));
+            (oldEnsemble, newEnsemble) ->
+                    oldEnsemble.id().name().equals(newEnsemble.id().name()),
+            (oldEnsemble, newEnsemble) -> newEnsemble.path().equals(oldEnsemble.file()),
+            (oldEnsemble, newEnsemble) -> newEnsemble.resource().getSpec().equals(oldEnsemble.spec()));
 
     private final Map<EnsembleId, Relocation> relocations = new HashMap<>();
     private final Map<EnsembleId, String> advice = new HashMap<>();
@@ -41,59 +42,65 @@ final class Renames {
 
     private Renames() {}
 
-    /** Finds the renames among what a commit defines and changes. */
-    static Renames among(
-            Collection<Change> changes, Collection<Found> defined, Map<EnsembleId, StoredEnsemble> stored) {
-        List<Found> created = new ArrayList<>(defined.stream()
-                .filter(found -> !stored.containsKey(found.id()))
+    /** Finds the renames among the ensembles that a commit defines or changes. */
+    static Renames detect(
+            Collection<Change> changes, Collection<Found> definitions, Map<EnsembleId, StoredEnsemble> storedById) {
+        List<Found> newEnsembles = new ArrayList<>(definitions.stream()
+                .filter(definition -> !storedById.containsKey(definition.id()))
                 .toList());
-        Set<EnsembleId> definedIds = defined.stream().map(Found::id).collect(Collectors.toSet());
-        Set<EnsembleId> changed = changes.stream().map(Change::id).collect(Collectors.toSet());
-        List<Gone> gone = new ArrayList<>(changes.stream()
-                .filter(change -> stored.containsKey(change.id()) && !definedIds.contains(change.id()))
+        Set<EnsembleId> definedIds = definitions.stream().map(Found::id).collect(Collectors.toSet());
+        Set<EnsembleId> changedIds = changes.stream().map(Change::id).collect(Collectors.toSet());
+        List<Gone> removedEnsembles = new ArrayList<>(changes.stream()
+                .filter(change -> storedById.containsKey(change.id()) && !definedIds.contains(change.id()))
                 .map(change -> new Gone(
                         change.id(),
                         change.source().path(),
-                        stored.get(change.id()).spec(),
-                        fate(change)))
+                        storedById.get(change.id()).spec(),
+                        describeFate(change)))
                 .toList());
         Renames renames = new Renames();
         HEURISTICS.forEach(heuristic -> renames.match(
-                gone,
-                created,
-                (old, candidate) ->
-                        old.fate().isPresent() == changed.contains(candidate.id()) && heuristic.test(old, candidate)));
+                removedEnsembles,
+                newEnsembles,
+                (removedEnsemble, candidate) ->
+                        removedEnsemble.fate().isPresent() == changedIds.contains(candidate.id())
+                                && heuristic.test(removedEnsemble, candidate)));
         return renames;
     }
 
-    private void match(List<Gone> gone, List<Found> created, BiPredicate<Gone, Found> heuristic) {
-        for (Gone old : List.copyOf(gone)) {
-            created.stream()
-                    .filter(candidate -> heuristic.test(old, candidate))
+    private void match(List<Gone> removedEnsembles, List<Found> newEnsembles, BiPredicate<Gone, Found> heuristic) {
+        for (Gone removedEnsemble : List.copyOf(removedEnsembles)) {
+            newEnsembles.stream()
+                    .filter(candidate -> heuristic.test(removedEnsemble, candidate))
                     .findFirst()
                     .ifPresent(candidate -> {
-                        gone.remove(old);
-                        created.remove(candidate);
-                        add(old, candidate);
+                        removedEnsembles.remove(removedEnsemble);
+                        newEnsembles.remove(candidate);
+                        addRename(removedEnsemble, candidate);
                     });
         }
     }
 
-    private void add(Gone from, Found to) {
-        relocations.put(from.id(), new Relocation(Kind.RENAMED_TO, to.id(), to.path()));
-        relocations.put(to.id(), new Relocation(Kind.RENAMED_FROM, from.id(), from.file()));
-        if (from.fate().isEmpty()) {
+    private void addRename(Gone oldEnsemble, Found newEnsemble) {
+        relocations.put(oldEnsemble.id(), new Relocation(Kind.RENAMED_TO, newEnsemble.id(), newEnsemble.path()));
+        relocations.put(newEnsemble.id(), new Relocation(Kind.RENAMED_FROM, oldEnsemble.id(), oldEnsemble.file()));
+        if (oldEnsemble.fate().isEmpty()) {
             return;
         }
-        String effect = "an ensemble cannot be renamed, and data is not moved. " + from.id() + " "
-                + from.fate().get() + ", and "
-                + to.id() + " would be bootstrapped with empty data. To keep the data, restore the name "
-                + from.id().name() + " in the namespace " + from.id().namespace();
-        advice.put(from.id(), "looks like a rename to " + to.id() + " (" + to.path() + "): " + effect);
-        advice.put(to.id(), "looks like a rename of " + from.id() + " (" + from.file() + "): " + effect);
+        String effect = "an ensemble cannot be renamed, and data is not moved. " + oldEnsemble.id() + " "
+                + oldEnsemble.fate().get() + ", and "
+                + newEnsemble.id() + " would be bootstrapped with empty data. To keep the data, restore the name "
+                + oldEnsemble.id().name() + " in the namespace "
+                + oldEnsemble.id().namespace();
+        advice.put(
+                oldEnsemble.id(),
+                "looks like a rename to " + newEnsemble.id() + " (" + newEnsemble.path() + "): " + effect);
+        advice.put(
+                newEnsemble.id(),
+                "looks like a rename of " + oldEnsemble.id() + " (" + oldEnsemble.file() + "): " + effect);
     }
 
-    private static Optional<String> fate(Change change) {
+    private static Optional<String> describeFate(Change change) {
         return change.accept(new Change.Visitor<Optional<String>>() {
             @Override
             public Optional<String> visit(Change.Accept accept) {
@@ -122,12 +129,12 @@ final class Renames {
         });
     }
 
-    Optional<Relocation> of(EnsembleId id) {
+    Optional<Relocation> findRelocation(EnsembleId id) {
         return Optional.ofNullable(relocations.get(id));
     }
 
-    /** Returns a warning, as a clause, if the ensemble is part of a rename. */
-    Optional<String> advice(EnsembleId id) {
+    /** Returns a warning if the ensemble is part of a rename. The warning is a sentence fragment. */
+    Optional<String> findWarning(EnsembleId id) {
         return Optional.ofNullable(advice.get(id));
     }
 }

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a commit does to the accepted spec of one ensemble. This part of the plan needs no observation of the servers.
+ * The effect of a commit on the accepted spec of one ensemble. This part of the plan is computed without observing the
+ * servers.
  *
  * @param reason null if the action needs no explanation
- * @param wanted the spec that would be in force; present if the commit changes the stored spec or overwrites an edit of
- *     it
- * @param relocation null if the definition neither moves nor looks like a rename
+ * @param wanted the desired spec; present if the commit changes the stored spec or overwrites a manual edit
+ * @param relocation null if the definition was neither moved nor apparently renamed
  */
 public record SpecPlan(
         EnsembleId id,
@@ -36,31 +36,32 @@ public record SpecPlan(
         changes = List.copyOf(changes);
     }
 
-    SpecPlan with(Optional<Relocation> other, Optional<String> advice) {
+    SpecPlan with(Optional<Relocation> newRelocation, Optional<String> advice) {
         String reasons =
                 advice.map(text -> reason == null ? text : text + ". " + reason).orElse(reason);
-        return new SpecPlan(id, file, action, reasons, changes, wanted, other.orElse(relocation));
+        return new SpecPlan(id, file, action, reasons, changes, wanted, newRelocation.orElse(relocation));
     }
 
-    /** Returns this plan with a warning in front of its reason. */
+    /** Returns a copy with the warning prepended to the reason. */
     public SpecPlan warning(Optional<String> warning) {
         return with(Optional.empty(), warning);
     }
 
     /** Returns the plan for a change that has no effect on servers. */
     public EnsemblePlan withoutSteps() {
-        return plan(List.of(), null, null, List.of());
+        return toEnsemblePlan(List.of(), null, null, List.of());
     }
 
     /** Returns the plan for a change that the store or the platform rejects. */
-    public EnsemblePlan refused(String why) {
-        return new SpecPlan(id, file, Action.REFUSE, why, changes, Optional.empty(), relocation).withoutSteps();
+    public EnsemblePlan refused(String cause) {
+        return new SpecPlan(id, file, Action.REFUSE, cause, changes, Optional.empty(), relocation).withoutSteps();
     }
 
     /** Returns the plan of an ensemble that could not be observed. */
-    public EnsemblePlan notObserved(String why) {
-        String unknown = "the steps are unknown, because it cannot be observed: " + why;
-        return plan(List.of(), new PlannedEnding(PlannedEnding.Kind.HELD, null, unknown, null), null, List.of());
+    public EnsemblePlan notObserved(String cause) {
+        String message = "the steps are unknown, because it cannot be observed: " + cause;
+        return toEnsemblePlan(
+                List.of(), new PlannedEnding(PlannedEnding.Kind.HELD, null, message, null), null, List.of());
     }
 
     /**
@@ -76,27 +77,30 @@ public record SpecPlan(
             Optional<Continuation> continuation,
             Function<Role, Optional<Duration>> restartDuration,
             List<EvictionTrial> evictions) {
-        int count = forecast.steps().size();
+        int stepCount = forecast.steps().size();
         PlannedContinuation afterGate = continuation
-                .map(after -> new PlannedContinuation(
-                        after.opened().stream().map(Gate::toString).toList(),
-                        steps(count, after.steps(), restartDuration),
-                        PlannedEnding.of(after.ending())))
+                .map(remainder -> new PlannedContinuation(
+                        remainder.opened().stream().map(Gate::toString).toList(),
+                        toPlannedSteps(stepCount, remainder.steps(), restartDuration),
+                        PlannedEnding.of(remainder.ending())))
                 .orElse(null);
-        return plan(
-                steps(0, forecast.steps(), restartDuration), PlannedEnding.of(forecast.ending()), afterGate, evictions);
+        return toEnsemblePlan(
+                toPlannedSteps(0, forecast.steps(), restartDuration),
+                PlannedEnding.of(forecast.ending()),
+                afterGate,
+                evictions);
     }
 
-    private static List<PlannedStep> steps(
-            int before, List<ForecastStep> forecast, Function<Role, Optional<Duration>> restartDuration) {
+    private static List<PlannedStep> toPlannedSteps(
+            int offset, List<ForecastStep> forecast, Function<Role, Optional<Duration>> restartDuration) {
         List<PlannedStep> steps = new ArrayList<>();
         for (ForecastStep step : forecast) {
-            steps.add(PlannedStep.of(before + steps.size() + 1, step, restartDuration));
+            steps.add(PlannedStep.of(offset + steps.size() + 1, step, restartDuration));
         }
         return steps;
     }
 
-    private EnsemblePlan plan(
+    private EnsemblePlan toEnsemblePlan(
             List<PlannedStep> steps,
             PlannedEnding ending,
             PlannedContinuation afterGate,

@@ -20,56 +20,57 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Derives each ensemble's {@link SpecPlan} from the changes that a commit would make to the store. Pure. */
+/** Derives each ensemble's {@link SpecPlan} from the changes that a commit would make to the store. */
 public final class SpecPlans {
-    private final Map<EnsembleId, StoredEnsemble> stored = new HashMap<>();
-    private final AcceptanceResult decided;
+    private final Map<EnsembleId, StoredEnsemble> storedById = new HashMap<>();
+    private final AcceptanceResult acceptance;
 
-    private SpecPlans(AcceptanceResult decided, Collection<StoredEnsemble> stored) {
-        this.decided = decided;
-        stored.forEach(ensemble -> this.stored.put(ensemble.id(), ensemble));
+    private SpecPlans(AcceptanceResult acceptance, Collection<StoredEnsemble> storedEnsembles) {
+        this.acceptance = acceptance;
+        storedEnsembles.forEach(ensemble -> this.storedById.put(ensemble.id(), ensemble));
     }
 
     /** Returns a plan for each ensemble that the commit defines or changes. */
-    public static List<SpecPlan> of(ParsedCommit parsed, AcceptanceResult decided, Collection<StoredEnsemble> stored) {
-        return new SpecPlans(decided, stored).plans(parsed);
+    public static List<SpecPlan> of(
+            ParsedCommit parsedCommit, AcceptanceResult acceptance, Collection<StoredEnsemble> storedEnsembles) {
+        return new SpecPlans(acceptance, storedEnsembles).buildPlans(parsedCommit);
     }
 
-    private List<SpecPlan> plans(ParsedCommit parsed) {
+    private List<SpecPlan> buildPlans(ParsedCommit parsedCommit) {
         List<SpecPlan> plans = new ArrayList<>();
         Map<EnsembleId, Change> changes = new TreeMap<>();
-        decided.changes().forEach(change -> changes.put(change.id(), change));
-        changes.values().forEach(change -> plans.add(plan(change)));
-        parsed.ensembles().stream()
-                .filter(found -> !changes.containsKey(found.id()) && stored.containsKey(found.id()))
-                .map(found ->
-                        new SpecPlan(found.id(), found.path(), Action.KEEP, null, List.of(), Optional.empty(), null))
+        acceptance.changes().forEach(change -> changes.put(change.id(), change));
+        changes.values().forEach(change -> plans.add(planChange(change)));
+        parsedCommit.ensembles().stream()
+                .filter(definition -> !changes.containsKey(definition.id()) && storedById.containsKey(definition.id()))
+                .map(definition -> new SpecPlan(
+                        definition.id(), definition.path(), Action.KEEP, null, List.of(), Optional.empty(), null))
                 .forEach(plans::add);
-        Renames renames = Renames.among(changes.values(), parsed.ensembles(), stored);
-        plans.replaceAll(plan -> plan.with(renames.of(plan.id()), renames.advice(plan.id())));
+        Renames renames = Renames.detect(changes.values(), parsedCommit.ensembles(), storedById);
+        plans.replaceAll(plan -> plan.with(renames.findRelocation(plan.id()), renames.findWarning(plan.id())));
         return plans;
     }
 
-    private SpecPlan plan(Change change) {
+    private SpecPlan planChange(Change change) {
         return change.accept(new Change.Visitor<>() {
             @Override
             public SpecPlan visit(Change.Accept accept) {
-                return accepted(accept);
+                return planAcceptedSpec(accept);
             }
 
             @Override
             public SpecPlan visit(Change.Hold hold) {
-                return unchanged(hold, Action.HOLD);
+                return planWithoutSpecChange(hold, Action.HOLD);
             }
 
             @Override
             public SpecPlan visit(Change.Orphan orphan) {
-                return unchanged(orphan, Action.ORPHAN);
+                return planWithoutSpecChange(orphan, Action.ORPHAN);
             }
 
             @Override
             public SpecPlan visit(Change.Remove remove) {
-                return unchanged(remove, Action.REMOVE);
+                return planWithoutSpecChange(remove, Action.REMOVE);
             }
 
             @Override
@@ -78,7 +79,7 @@ public final class SpecPlans {
                         await.id(),
                         await.source().path(),
                         Action.AWAIT_REMOVAL,
-                        pendingRemovalReason(await.source().removal()),
+                        explainPendingRemoval(await.source().removal()),
                         List.of(),
                         Optional.empty(),
                         null);
@@ -86,52 +87,56 @@ public final class SpecPlans {
         });
     }
 
-    private static SpecPlan unchanged(Change change, Action action) {
+    private static SpecPlan planWithoutSpecChange(Change change, Action action) {
         SourceStatus source = change.source();
         return new SpecPlan(change.id(), source.path(), action, source.message(), List.of(), Optional.empty(), null);
     }
 
     /** Explains a pending removal. It cannot quote the confirmation command, because a plan has no commit id. */
-    private static String pendingRemovalReason(PendingRemoval removal) {
-        String why = removal.ensembles() > 1
+    private static String explainPendingRemoval(PendingRemoval removal) {
+        String cause = removal.ensembles() > 1
                 ? "the commit removes " + removal.ensembles() + " ensembles"
                 : "ensembled follows another source now, which does not define it";
-        String then = removal.deletes()
+        String consequence = removal.deletes()
                 ? "it would be deleted, because its deletionPolicy is Delete"
                 : "it would be orphaned and keep running";
-        return why
+        return cause
                 + ": it would keep running with its last good spec until the removal is confirmed by the command that its"
-                + " status names; then " + then;
+                + " status names; then " + consequence;
     }
 
-    private SpecPlan accepted(Change.Accept accept) {
+    private SpecPlan planAcceptedSpec(Change.Accept accept) {
         EnsembleSpec newSpec = accept.resource().getSpec();
         String file = accept.source().path();
-        Optional<StoredEnsemble> before = Optional.ofNullable(stored.get(accept.id()));
-        if (before.isEmpty()) {
+        Optional<StoredEnsemble> storedEnsemble = Optional.ofNullable(storedById.get(accept.id()));
+        if (storedEnsemble.isEmpty()) {
             return new SpecPlan(accept.id(), file, Action.CREATE, null, List.of(), Optional.of(newSpec), null);
         }
-        List<FieldChange> changes = SpecChange.between(before.get().spec(), newSpec).stream()
+        List<FieldChange> changes = SpecChange.between(storedEnsemble.get().spec(), newSpec).stream()
                 .map(FieldChange::of)
                 .toList();
-        Optional<String> moved = before.get().source().map(SourceStatus::path).filter(path -> !path.equals(file));
-        Action action = changes.isEmpty() && !before.get().edited() ? Action.KEEP : Action.UPDATE;
+        Optional<String> previousPath =
+                storedEnsemble.get().source().map(SourceStatus::path).filter(path -> !path.equals(file));
+        Action action = changes.isEmpty() && !storedEnsemble.get().edited() ? Action.KEEP : Action.UPDATE;
         return new SpecPlan(
                         accept.id(),
                         file,
                         action,
-                        reason(before.get(), moved),
+                        explainUpdate(storedEnsemble.get(), previousPath),
                         changes,
                         action == Action.KEEP ? Optional.empty() : Optional.of(newSpec),
-                        moved.map(Relocation::movedFrom).orElse(null))
-                .with(Optional.empty(), DataSettings.warning(before.get().spec(), newSpec));
+                        previousPath.map(Relocation::movedFrom).orElse(null))
+                .with(
+                        Optional.empty(),
+                        DataSettings.warning(storedEnsemble.get().spec(), newSpec));
     }
 
-    private static String reason(StoredEnsemble before, Optional<String> moved) {
-        if (before.edited()) {
+    private static String explainUpdate(StoredEnsemble storedEnsemble, Optional<String> previousPath) {
+        if (storedEnsemble.edited()) {
             return "the stored spec was edited; the spec in the file replaces the edited spec";
         }
-        return moved.map(path -> "its definition moves from " + path + "; the ensemble stays the same")
+        return previousPath
+                .map(path -> "its definition moves from " + path + "; the ensemble stays the same")
                 .orElse(null);
     }
 }

@@ -53,20 +53,23 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
     }
 
     @Override
-    default SourceChanges decidedOn(List<StoredEnsemble> read) {
+    default SourceChanges decidedOn(List<StoredEnsemble> ensembles) {
         return this;
     }
 
     /**
      * Replaces the status. A store with a single writer need not check the precondition.
      *
-     * @param before the status on which the new one is based
-     * @throws WriteConflictException if the stored status differs from {@code before}, or no longer exists
+     * @param previous the status on which the new status is based
+     * @throws WriteConflictException if the stored status differs from {@code previous}, or no longer exists
      */
-    void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status);
+    void writeStatus(EnsembleId id, EnsembleStatus previous, EnsembleStatus status);
 
-    /** Whether the stored status is the written one minus the fields that the store pruned, as with an older CRD. */
-    default boolean isPrunedFrom(StoredEnsemble stored, EnsembleStatus written) {
+    /**
+     * Whether the stored status equals the written status except for fields that the store pruned, as with an older
+     * CRD.
+     */
+    default boolean isPrunedFrom(StoredEnsemble stored, EnsembleStatus writtenStatus) {
         return false;
     }
 
@@ -83,8 +86,8 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
      * Stores the history for as long as the ensemble exists. A lost write is tolerated. A store with a single writer
      * need not check the precondition.
      *
-     * @param before the history on which the new one is based
-     * @throws WriteConflictException if the stored history differs from {@code before}
+     * @param previous the history on which the new history is based
+     * @throws WriteConflictException if the stored history differs from {@code previous}
      */
-    void writeHistory(EnsembleId id, History before, History history);
+    void writeHistory(EnsembleId id, History previous, History history);
 }

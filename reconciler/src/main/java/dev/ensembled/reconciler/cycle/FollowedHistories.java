@@ -12,7 +12,7 @@ import dev.ensembled.reconciler.state.PerEnsemble;
  */
 final class FollowedHistories {
     private final EnsembleStore store;
-    private final PerEnsemble<Read> reads;
+    private final PerEnsemble<Read> lastReads;
 
     /**
      * The last read of a history.
@@ -23,21 +23,21 @@ final class FollowedHistories {
 
     FollowedHistories(EnsembleStore store) {
         this.store = store;
-        this.reads = store.inMemory().perEnsemble();
+        this.lastReads = store.inMemory().perEnsemble();
     }
 
     /** Returns the last known history; empty until it can be read. */
-    History of(StoredEnsemble accepted) {
-        Read last = reads.get(accepted.id());
-        boolean changed = last == null || !last.status().equals(accepted.status());
-        if (changed || last.again()) {
+    History of(StoredEnsemble ensemble) {
+        Read lastRead = lastReads.get(ensemble.id());
+        boolean hasChanged = lastRead == null || !lastRead.status().equals(ensemble.status());
+        if (hasChanged || lastRead.again()) {
             try {
-                last = new Read(accepted.status(), store.history(accepted.id()), changed);
-                reads.put(accepted.id(), last);
+                lastRead = new Read(ensemble.status(), store.history(ensemble.id()), hasChanged);
+                lastReads.put(ensemble.id(), lastRead);
             } catch (RetryLaterException e) {
-                return last == null ? History.EMPTY : last.history();
+                return lastRead == null ? History.EMPTY : lastRead.history();
             }
         }
-        return last.history();
+        return lastRead.history();
     }
 }

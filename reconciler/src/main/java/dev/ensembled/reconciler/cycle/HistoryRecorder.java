@@ -27,12 +27,12 @@ final class HistoryRecorder {
 
     private final EnsembleStore store;
     private final PerEnsemble<CachedHistory> cache;
-    private final SeenSpecs specs;
+    private final SeenSpecs seenSpecs;
 
     HistoryRecorder(EnsembleStore store) {
         this.store = store;
         this.cache = store.inMemory().perEnsemble();
-        this.specs = new SeenSpecs(store.inMemory());
+        this.seenSpecs = new SeenSpecs(store.inMemory());
     }
 
     /**
@@ -43,7 +43,7 @@ final class HistoryRecorder {
      * @param pausedUntil when to retry after a store failure
      */
     private record CachedHistory(Optional<History> stored, History current, Instant pausedUntil) {
-        static final CachedHistory NOTHING = new CachedHistory(Optional.empty(), History.EMPTY, Instant.MIN);
+        static final CachedHistory EMPTY = new CachedHistory(Optional.empty(), History.EMPTY, Instant.MIN);
 
         static CachedHistory stored(History history) {
             return new CachedHistory(Optional.of(history), history, Instant.MIN);
@@ -53,8 +53,8 @@ final class HistoryRecorder {
             return !stored.equals(Optional.of(current));
         }
 
-        CachedHistory with(History changed) {
-            return new CachedHistory(stored, changed, pausedUntil);
+        CachedHistory with(History updatedHistory) {
+            return new CachedHistory(stored, updatedHistory, pausedUntil);
         }
 
         CachedHistory failedAt(Instant now) {
@@ -66,74 +66,75 @@ final class HistoryRecorder {
      * Notes the spec of an ensemble that a different replica reconciles, so that its next change can be recorded after
      * a failover.
      */
-    void follow(StoredEnsemble accepted) {
-        specs.changes(accepted);
+    void follow(StoredEnsemble ensemble) {
+        seenSpecs.changes(ensemble);
     }
 
     /** Records a cycle, including its step if that was taken, and returns the updated history. */
     History record(Result result, Instant now) {
         EnsembleId id = result.ensemble().id();
-        Optional<RecordedChanges> changes = specs.changes(result.ensemble());
-        CachedHistory before = cache.getOrDefault(id, CachedHistory.NOTHING);
-        CachedHistory read = before.stored().isEmpty() ? read(id, before, now) : before;
-        if (read.stored().isPresent()) {
-            CachedHistory changed = read.with(read.current().after(cycle(result, now, changes)));
-            cache.put(id, changed.isDirty() ? write(id, changed, now) : changed);
-            return changed.current();
+        Optional<RecordedChanges> changes = seenSpecs.changes(result.ensemble());
+        CachedHistory cachedHistory = cache.getOrDefault(id, CachedHistory.EMPTY);
+        CachedHistory loadedHistory = cachedHistory.stored().isEmpty() ? read(id, cachedHistory, now) : cachedHistory;
+        if (loadedHistory.stored().isPresent()) {
+            CachedHistory updatedHistory =
+                    loadedHistory.with(loadedHistory.current().after(toRecordedCycle(result, now, changes)));
+            cache.put(id, updatedHistory.isDirty() ? write(id, updatedHistory, now) : updatedHistory);
+            return updatedHistory.current();
         }
-        cache.put(id, read);
-        return read.current();
+        cache.put(id, loadedHistory);
+        return loadedHistory.current();
     }
 
-    private CachedHistory read(EnsembleId id, CachedHistory before, Instant now) {
-        if (now.isBefore(before.pausedUntil())) {
-            return before;
+    private CachedHistory read(EnsembleId id, CachedHistory cachedHistory, Instant now) {
+        if (now.isBefore(cachedHistory.pausedUntil())) {
+            return cachedHistory;
         }
         try {
             return CachedHistory.stored(store.history(id));
         } catch (RetryLaterException e) {
-            return before.failedAt(now);
+            return cachedHistory.failedAt(now);
         }
     }
 
-    private CachedHistory write(EnsembleId id, CachedHistory changed, Instant now) {
-        if (now.isBefore(changed.pausedUntil())) {
-            return changed;
+    private CachedHistory write(EnsembleId id, CachedHistory updatedHistory, Instant now) {
+        if (now.isBefore(updatedHistory.pausedUntil())) {
+            return updatedHistory;
         }
         try {
-            store.writeHistory(id, changed.stored().orElseThrow(), changed.current());
-            return CachedHistory.stored(changed.current());
+            store.writeHistory(id, updatedHistory.stored().orElseThrow(), updatedHistory.current());
+            return CachedHistory.stored(updatedHistory.current());
         } catch (WriteConflictException e) {
             // A different daemon has written the history. Read it again in the next cycle.
-            return CachedHistory.NOTHING;
+            return CachedHistory.EMPTY;
         } catch (RetryLaterException e) {
-            return changed.failedAt(now);
+            return updatedHistory.failedAt(now);
         }
     }
 
-    private static RecordedCycle cycle(Result result, Instant now, Optional<RecordedChanges> changes) {
+    private static RecordedCycle toRecordedCycle(Result result, Instant now, Optional<RecordedChanges> changes) {
         return new RecordedCycle(
                 result.ensemble().source().map(SourceStatus::commit).orElse(""),
                 result.ensemble().generation(),
                 result.observed(),
                 result.attempt()
                         .filter(attempt -> attempt.outcome().isApplied())
-                        .map(HistoryRecorder::taken),
-                held(result),
+                        .map(HistoryRecorder::toTakenStep),
+                findClosedGate(result),
                 result.decision().isDone(),
                 now,
                 changes);
     }
 
-    private static Taken taken(Attempt attempt) {
+    private static Taken toTakenStep(Attempt attempt) {
         return new Taken(attempt.step(), attempt.reason(), attempt.began(), attempt.ended());
     }
 
     /** Returns the gate in the status, which the rollout, the platform or a failed sanity test may have closed. */
-    private static Optional<Held> held(Result result) {
+    private static Optional<Held> findClosedGate(Result result) {
         RolloutStatus rollout = result.status().rollout();
         return Optional.ofNullable(rollout)
-                .flatMap(reported -> Optional.ofNullable(reported.gate()))
+                .flatMap(rolloutStatus -> Optional.ofNullable(rolloutStatus.gate()))
                 .flatMap(Gate::named)
                 .map(gate -> new Held(gate, rollout.reason(), result.stalled()));
     }

@@ -88,7 +88,7 @@ public sealed interface Outcome {
      * The sanity test failed. No other conclusion may be drawn from this.
      *
      * @param half which of the two servers failed
-     * @param refused whether that server rejected the request, as opposed to not answering
+     * @param refused whether that server rejected the request, as opposed to not responding
      * @param reason ZooKeeper's own error, and a remedy
      */
     record SanityTestFailed(Half half, boolean refused, String reason) implements Outcome {

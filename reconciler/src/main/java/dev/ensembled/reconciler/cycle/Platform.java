@@ -29,7 +29,7 @@ public interface Platform {
     }
 
     /**
-     * Observes one ensemble. A server that does not answer in time is Unknown in the result.
+     * Observes one ensemble. A server that does not respond in time is reported as Unknown.
      *
      * @param status the last reported status
      * @throws RetryLaterException if the platform itself cannot be read

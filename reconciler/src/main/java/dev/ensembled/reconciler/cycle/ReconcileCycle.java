@@ -50,12 +50,12 @@ public final class ReconcileCycle {
     private final SanityTest sanityTest;
     private final BackupJobs backups;
     private final Reporter reporter;
-    private final HistoryRecorder histories;
-    private final FollowedHistories followed;
+    private final HistoryRecorder historyRecorder;
+    private final FollowedHistories followedHistories;
     /** The observation of the cycle in progress, kept for the report in case the cycle fails. */
-    private final PerEnsemble<Observed> unreported;
+    private final PerEnsemble<Observed> unreportedObservations;
 
-    private final RejectedSteps rejected;
+    private final RejectedSteps rejectedSteps;
     private final Clock clock;
     private final Decider decider;
 
@@ -84,15 +84,15 @@ public final class ReconcileCycle {
         this.sanityTest = sanityTest;
         this.backups = backups;
         this.reporter = new Reporter(store, clock);
-        this.histories = new HistoryRecorder(store);
-        this.followed = new FollowedHistories(store);
-        this.unreported = store.inMemory().perEnsemble();
-        this.rejected = new RejectedSteps(store);
+        this.historyRecorder = new HistoryRecorder(store);
+        this.followedHistories = new FollowedHistories(store);
+        this.unreportedObservations = store.inMemory().perEnsemble();
+        this.rejectedSteps = new RejectedSteps(store);
         this.clock = clock;
         this.decider = decider;
     }
 
-    /** The pure function that decides. */
+    /** The side-effect-free function that decides the next step. */
     @FunctionalInterface
     interface Decider {
         Decision next(Desired desired, Observed observed, Instant now);
@@ -108,8 +108,8 @@ public final class ReconcileCycle {
     public record Result(
             StoredEnsemble ensemble, Decision decision, Optional<Attempt> attempt, Observed observed, History history) {
 
-        private Result with(History recorded) {
-            return new Result(ensemble, decision, attempt, observed, recorded);
+        private Result with(History newHistory) {
+            return new Result(ensemble, decision, attempt, observed, newHistory);
         }
 
         public EnsembleStatus status() {
@@ -142,14 +142,14 @@ public final class ReconcileCycle {
      *     a later cycle continues
      */
     public Optional<Result> run(EnsembleId id) {
-        unreported.remove(id);
-        Optional<StoredEnsemble> accepted = stored(id);
-        if (accepted.isEmpty()) {
+        unreportedObservations.remove(id);
+        Optional<StoredEnsemble> storedEnsemble = findStored(id);
+        if (storedEnsemble.isEmpty()) {
             failIfInvalid(id);
             store.inMemory().forget(id);
         }
-        Optional<Result> result = accepted.map(this::run);
-        unreported.remove(id);
+        Optional<Result> result = storedEnsemble.map(this::run);
+        unreportedObservations.remove(id);
         return result;
     }
 
@@ -160,37 +160,39 @@ public final class ReconcileCycle {
      * @throws RetryLaterException if the store or the platform could not be reached
      */
     public Optional<Result> follow(EnsembleId id) {
-        Optional<StoredEnsemble> accepted = stored(id);
-        if (accepted.isEmpty()) {
+        Optional<StoredEnsemble> storedEnsemble = findStored(id);
+        if (storedEnsemble.isEmpty()) {
             failIfInvalid(id);
             store.inMemory().forget(id);
         }
-        return accepted.map(this::follow);
+        return storedEnsemble.map(this::follow);
     }
 
     /**
      * Reports that a cycle failed, so that the reason appears wherever the ensemble's state is shown.
      *
-     * @param held the decision that represents the failure
-     * @param repeated whether the previous cycle failed too; only then is the status written to the store
-     * @param last the last result, whose observation is reused if the failed cycle made none
+     * @param failureDecision the decision that represents the failure
+     * @param isRepeated whether the previous cycle failed too; only then is the status written to the store
+     * @param lastResult the last result, whose observation is reused if the failed cycle made none
      * @return the ensemble with the new status; empty if the store has no valid ensemble with this id
      * @throws RetryLaterException if the store cannot be read
      */
-    public Optional<Result> fail(EnsembleId id, Decision held, boolean repeated, Optional<Result> last) {
-        Optional<Observed> observed = Optional.ofNullable(unreported.remove(id));
-        return stored(id)
-                .map(accepted -> accepted.with(reporter.fail(accepted, observed, held, repeated)))
-                .map(reported -> new Result(
-                        reported,
-                        held,
+    public Optional<Result> fail(
+            EnsembleId id, Decision failureDecision, boolean isRepeated, Optional<Result> lastResult) {
+        Optional<Observed> observed = Optional.ofNullable(unreportedObservations.remove(id));
+        return findStored(id)
+                .map(storedEnsemble ->
+                        storedEnsemble.with(reporter.fail(storedEnsemble, observed, failureDecision, isRepeated)))
+                .map(updatedEnsemble -> new Result(
+                        updatedEnsemble,
+                        failureDecision,
                         Optional.empty(),
-                        observed.or(() -> last.map(Result::observed))
-                                .orElseGet(() -> Observed.nothing(reported.status())),
-                        last.map(Result::history).orElse(History.EMPTY)));
+                        observed.or(() -> lastResult.map(Result::observed))
+                                .orElseGet(() -> Observed.nothing(updatedEnsemble.status())),
+                        lastResult.map(Result::history).orElse(History.EMPTY)));
     }
 
-    private Optional<StoredEnsemble> stored(EnsembleId id) {
+    private Optional<StoredEnsemble> findStored(EnsembleId id) {
         return store.get(id).or(() -> store.disallowed(id));
     }
 
@@ -204,61 +206,74 @@ public final class ReconcileCycle {
         });
     }
 
-    private Result follow(StoredEnsemble accepted) {
-        histories.follow(accepted);
-        Desired desired = Desired.of(accepted);
-        Observation view = observe(accepted, desired, ReadMode.CACHED);
-        EnsembleStatus status = accepted.status().conditions().isEmpty()
-                ? reporter.unreported(accepted, desired, view.observed(), view.decision())
-                : accepted.status();
+    private Result follow(StoredEnsemble storedEnsemble) {
+        historyRecorder.follow(storedEnsemble);
+        Desired desired = Desired.of(storedEnsemble);
+        Observation observation = observe(storedEnsemble, desired, ReadMode.CACHED);
+        EnsembleStatus status = storedEnsemble.status().conditions().isEmpty()
+                ? reporter.computeInitialStatus(storedEnsemble, desired, observation.observed(), observation.decision())
+                : storedEnsemble.status();
         return new Result(
-                accepted.with(status), view.decision(), Optional.empty(), view.observed(), followed.of(accepted));
+                storedEnsemble.with(status),
+                observation.decision(),
+                Optional.empty(),
+                observation.observed(),
+                followedHistories.of(storedEnsemble));
     }
 
-    private Result run(StoredEnsemble accepted) {
-        Desired desired = Desired.of(accepted);
-        Observation view = observe(accepted, desired);
-        unreported.put(accepted.id(), view.observed());
-        Turn turn = view.decision()
+    private Result run(StoredEnsemble storedEnsemble) {
+        Desired desired = Desired.of(storedEnsemble);
+        Observation observation = observe(storedEnsemble, desired);
+        unreportedObservations.put(storedEnsemble.id(), observation.observed());
+        Turn turn = observation
+                .decision()
                 .act()
-                .map(act -> act(accepted, desired, view.observed(), act))
-                .orElseGet(() -> new Turn(hold(accepted, desired, view)));
-        Result last = backUp(desired, turn.result(), turn.reported()).orElse(turn.result());
-        History history = histories.record(last, clock.instant());
-        StartPermits.spent(view.observed()).forEach(instance -> platform.removePermit(desired, instance));
-        Optional.ofNullable(last.status().connection()).ifPresent(strings -> platform.publish(desired, strings));
-        return last.with(history);
+                .map(act -> act(storedEnsemble, desired, observation.observed(), act))
+                .orElseGet(() -> new Turn(reportWithoutStep(storedEnsemble, desired, observation)));
+        Result lastResult = backUp(desired, turn.result(), turn.reported()).orElse(turn.result());
+        History history = historyRecorder.record(lastResult, clock.instant());
+        StartPermits.spent(observation.observed()).forEach(instance -> platform.removePermit(desired, instance));
+        Optional.ofNullable(lastResult.status().connection())
+                .ifPresent(connection -> platform.publish(desired, connection));
+        return lastResult.with(history);
     }
 
-    private Result hold(StoredEnsemble accepted, Desired desired, Observation view) {
-        rejected.forgetUnneeded(accepted, view.decidedAt());
-        Observed observed = view.observed().withRejections(rejections(accepted));
-        EnsembleStatus status = reporter.report(accepted, desired, observed, view.decision());
-        return new Result(accepted.with(status), view.decision(), Optional.empty(), observed, History.EMPTY);
+    private Result reportWithoutStep(StoredEnsemble storedEnsemble, Desired desired, Observation observation) {
+        rejectedSteps.forgetUnneeded(storedEnsemble, observation.decidedAt());
+        Observed observed = observation.observed().withRejections(rejections(storedEnsemble));
+        EnsembleStatus status = reporter.report(storedEnsemble, desired, observed, observation.decision());
+        return new Result(
+                storedEnsemble.with(status), observation.decision(), Optional.empty(), observed, History.EMPTY);
     }
 
     /** Starts a backup if one is due. A backup does not affect the servers, so it is not a step of the rollout. */
-    private Optional<Result> backUp(Desired desired, Result result, Decision held) {
+    private Optional<Result> backUp(Desired desired, Result result, Decision reportedDecision) {
         Instant now = clock.instant();
-        return DueBackup.of(desired, result.observed(), held, now)
-                .map(due -> new Attempt(due, "it is due", take(due, desired, result.observed()), now, clock.instant()))
+        return DueBackup.of(desired, result.observed(), reportedDecision, now)
+                .map(backupStep -> new Attempt(
+                        backupStep, "it is due", execute(backupStep, desired, result.observed()), now, clock.instant()))
                 // If the backup did not start, the next cycle retries; nothing waits for it.
-                .filter(begun -> begun.outcome().isApplied())
-                .map(begun ->
-                        new Result(result.ensemble(), held, Optional.of(begun), result.observed(), History.EMPTY));
+                .filter(backupAttempt -> backupAttempt.outcome().isApplied())
+                .map(backupAttempt -> new Result(
+                        result.ensemble(),
+                        reportedDecision,
+                        Optional.of(backupAttempt),
+                        result.observed(),
+                        History.EMPTY));
     }
 
-    private Turn act(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
-        StoredEnsemble announced =
-                act.step().kind().isDisruptive() ? reporter.announce(accepted, desired, observed, act) : accepted;
+    private Turn act(StoredEnsemble storedEnsemble, Desired desired, Observed observed, Decision.Act act) {
+        StoredEnsemble announcedEnsemble = act.step().kind().isDisruptive()
+                ? reporter.announce(storedEnsemble, desired, observed, act)
+                : storedEnsemble;
         Instant began = clock.instant();
-        Outcome outcome = take(act.step(), desired, observed);
+        Outcome outcome = execute(act.step(), desired, observed);
         Attempt attempt = new Attempt(act.step(), act.reason(), outcome, began, clock.instant());
-        rejected.recordAttempt(accepted, attempt);
-        Observed after = observed.withRejections(rejections(accepted));
-        return afterRepeatedTest(accepted, desired, after, attempt)
+        rejectedSteps.recordAttempt(storedEnsemble, attempt);
+        Observed updatedObservation = observed.withRejections(rejections(storedEnsemble));
+        return reportRepeatedTest(storedEnsemble, desired, updatedObservation, attempt)
                 .map(Turn::new)
-                .orElseGet(() -> report(announced, desired, after, act, attempt));
+                .orElseGet(() -> report(announcedEnsemble, desired, updatedObservation, act, attempt));
     }
 
     /**
@@ -266,51 +281,67 @@ public final class ReconcileCycle {
      * is a step. The test itself is not reported, because it is not a rollout: a Ready ensemble stays Ready, and a
      * closed gate stays closed.
      */
-    private Optional<Result> afterRepeatedTest(
-            StoredEnsemble accepted, Desired desired, Observed observed, Attempt attempt) {
+    private Optional<Result> reportRepeatedTest(
+            StoredEnsemble storedEnsemble, Desired desired, Observed observed, Attempt attempt) {
         if (!attempt.outcome().isApplied() || !attempt.step().repeatsTestIn(observed.status())) {
             return Optional.empty();
         }
-        Observed proven = observed.withStatus(attempt.step().recordIn(observed.status(), observed));
-        Decision next = decide(accepted, desired, proven, attempt.began());
-        if (next.act().isPresent()) {
+        Observed testedObservation = observed.withStatus(attempt.step().recordIn(observed.status(), observed));
+        Decision nextDecision = decide(storedEnsemble, desired, testedObservation, attempt.began());
+        if (nextDecision.act().isPresent()) {
             return Optional.empty();
         }
-        EnsembleStatus status = reporter.report(accepted, proven.status(), desired, proven, next);
-        return Optional.of(new Result(accepted.with(status), next, Optional.empty(), proven, History.EMPTY));
+        EnsembleStatus status =
+                reporter.report(storedEnsemble, testedObservation.status(), desired, testedObservation, nextDecision);
+        return Optional.of(new Result(
+                storedEnsemble.with(status), nextDecision, Optional.empty(), testedObservation, History.EMPTY));
     }
 
-    private Turn report(StoredEnsemble accepted, Desired desired, Observed after, Decision.Act act, Attempt attempt) {
+    private Turn report(
+            StoredEnsemble storedEnsemble,
+            Desired desired,
+            Observed updatedObservation,
+            Decision.Act act,
+            Attempt attempt) {
         Outcome outcome = attempt.outcome();
-        Optional<Decision> instead =
-                outcome.rejection().map(rejection -> decide(accepted, desired, after, attempt.ended()));
-        if (instead.filter(Decision::isDone).isPresent()) {
+        Optional<Decision> fallbackDecision = outcome.rejection()
+                .map(rejection -> decide(storedEnsemble, desired, updatedObservation, attempt.ended()));
+        if (fallbackDecision.filter(Decision::isDone).isPresent()) {
             // The spec does not need the rejected step, so no rollout has begun.
-            EnsembleStatus ready = reporter.report(accepted, desired, after, instead.get());
-            return new Turn(
-                    new Result(accepted.with(ready), instead.get(), Optional.of(attempt), after, History.EMPTY));
+            EnsembleStatus readyStatus =
+                    reporter.report(storedEnsemble, desired, updatedObservation, fallbackDecision.get());
+            return new Turn(new Result(
+                    storedEnsemble.with(readyStatus),
+                    fallbackDecision.get(),
+                    Optional.of(attempt),
+                    updatedObservation,
+                    History.EMPTY));
         }
         // A rejection must not hide what else the ensemble waits for, such as a member that is down.
-        Report report = instead.filter(next -> next.closedGate().isPresent())
-                .map(next -> new Report(reporter.report(accepted, desired, after, next), next))
-                .orElseGet(() -> reporter.report(accepted, desired, after, act, outcome));
-        Result result = new Result(accepted.with(report.status()), act, Optional.of(attempt), after, History.EMPTY);
-        Decision reported = report.decision();
+        Report report = fallbackDecision
+                .filter(nextDecision -> nextDecision.closedGate().isPresent())
+                .map(nextDecision -> new Report(
+                        reporter.report(storedEnsemble, desired, updatedObservation, nextDecision), nextDecision))
+                .orElseGet(() -> reporter.report(storedEnsemble, desired, updatedObservation, act, outcome));
+        Result result = new Result(
+                storedEnsemble.with(report.status()), act, Optional.of(attempt), updatedObservation, History.EMPTY);
+        Decision reportedDecision = report.decision();
         // A rejection stalls the ensemble even if the reported gate alone would not.
         return new Turn(
                 result,
-                reported.closedGate()
+                reportedDecision
+                        .closedGate()
                         .filter(gate -> result.stalled())
-                        .<Decision>map(gate -> new Decision.Stalled(gate, reported.reason()))
-                        .orElse(reported));
+                        .<Decision>map(gate -> new Decision.Stalled(gate, reportedDecision.reason()))
+                        .orElse(reportedDecision));
     }
 
-    private Outcome take(Step step, Desired desired, Observed observed) {
+    private Outcome execute(Step step, Desired desired, Observed observed) {
         return step.accept(new Step.Visitor<>() {
             @Override
-            public Outcome visit(Step.OfPlatform taken) {
+            public Outcome visit(Step.OfPlatform platformStep) {
                 try {
-                    return platform.act(desired, taken);
+                    return platform.act(desired, platformStep);
                 } catch (PlatformRejectionException e) {
                     return new Outcome.Blocked(e.gate(), e.getMessage());
                 }
@@ -318,7 +349,7 @@ public final class ReconcileCycle {
 
             /** The report that follows each step writes the status. */
             @Override
-            public Outcome visit(StatusStep recorded) {
+            public Outcome visit(StatusStep statusStep) {
                 return new Outcome.Applied();
             }
 
@@ -339,8 +370,8 @@ public final class ReconcileCycle {
             }
 
             @Override
-            public Outcome visit(DataStep.FillVolumes filling) {
-                return backups.begin(desired, observed, filling);
+            public Outcome visit(DataStep.FillVolumes fillStep) {
+                return backups.begin(desired, observed, fillStep);
             }
         });
     }
@@ -358,33 +389,35 @@ public final class ReconcileCycle {
 
     private record Observation(Observed observed, Decision decision, Instant decidedAt) {}
 
-    private Observation observe(StoredEnsemble accepted, Desired desired) {
-        Observation cached = observe(accepted, desired, ReadMode.CACHED);
-        return cached.decision()
+    private Observation observe(StoredEnsemble storedEnsemble, Desired desired) {
+        Observation cachedObservation = observe(storedEnsemble, desired, ReadMode.CACHED);
+        return cachedObservation
+                        .decision()
                         .act()
                         .filter(act -> act.step().kind().isDisruptive())
                         .isPresent()
-                ? observe(accepted, desired, ReadMode.FRESH)
-                : cached;
+                ? observe(storedEnsemble, desired, ReadMode.FRESH)
+                : cachedObservation;
     }
 
-    private Observation observe(StoredEnsemble accepted, Desired desired, ReadMode mode) {
-        EnsembleStatus reported = reporter.lastReported(accepted);
-        Observed observed = platform.observe(desired, reported, mode)
-                .withBackups(backups.observe(desired, reported))
-                .withRejections(rejections(accepted));
+    private Observation observe(StoredEnsemble storedEnsemble, Desired desired, ReadMode mode) {
+        EnsembleStatus reportedStatus = reporter.lastReported(storedEnsemble);
+        Observed observed = platform.observe(desired, reportedStatus, mode)
+                .withBackups(backups.observe(desired, reportedStatus))
+                .withRejections(rejections(storedEnsemble));
         Instant now = clock.instant();
-        return new Observation(observed, decide(accepted, desired, observed, now), now);
+        return new Observation(observed, decide(storedEnsemble, desired, observed, now), now);
     }
 
-    private Rejections rejections(StoredEnsemble accepted) {
-        return new Rejections(accepted.violations(), platform.refusal(accepted.spec()), rejected.of(accepted));
+    private Rejections rejections(StoredEnsemble storedEnsemble) {
+        return new Rejections(
+                storedEnsemble.violations(), platform.refusal(storedEnsemble.spec()), rejectedSteps.of(storedEnsemble));
     }
 
-    private Decision decide(StoredEnsemble accepted, Desired desired, Observed observed, Instant now) {
+    private Decision decide(StoredEnsemble storedEnsemble, Desired desired, Observed observed, Instant now) {
         // Once no file defines the ensemble, users change it by editing its resource.
-        if (accepted.edited()
-                && accepted.source().filter(SourceState::isReleased).isEmpty()) {
+        if (storedEnsemble.edited()
+                && storedEnsemble.source().filter(SourceState::isReleased).isEmpty()) {
             return new Decision.Wait(
                     Gate.EDITED_SPEC,
                     "the stored spec was edited; waiting for the Git source to restore the accepted spec",

@@ -37,22 +37,22 @@ final class RejectedSteps {
      * immediately.
      */
     List<Rejected> of(StoredEnsemble ensemble) {
-        Entry last = entries.get(ensemble.id());
-        return last != null && last.generation() == ensemble.generation() ? last.steps() : List.of();
+        Entry entry = entries.get(ensemble.id());
+        return entry != null && entry.generation() == ensemble.generation() ? entry.steps() : List.of();
     }
 
     /** Remembers a step if it was rejected, and forgets it if it was taken. */
     void recordAttempt(StoredEnsemble ensemble, Attempt attempt) {
         String step = attempt.step().key();
         Map<String, Rejected> steps = new LinkedHashMap<>();
-        of(ensemble).forEach(rejected -> steps.put(rejected.step(), rejected));
+        of(ensemble).forEach(rejectedStep -> steps.put(rejectedStep.step(), rejectedStep));
         if (attempt.outcome().isApplied()) {
             steps.remove(step);
         }
         attempt.outcome().rejection().ifPresent(rejection -> {
             Instant since = steps.containsKey(step) ? steps.get(step).since() : attempt.ended();
             // Nothing waits for a rebalancing, and a policy against evictions is usually permanent.
-            Instant retry = step.equals(Step.REBALANCE_KEY)
+            Instant retryTime = step.equals(Step.REBALANCE_KEY)
                     ? attempt.ended().plus(ensemble.spec().rollout().progressDeadline())
                     : retryAt(since, attempt);
             steps.put(
@@ -63,27 +63,27 @@ final class RejectedSteps {
                             rejection.gate().toString(),
                             rejection.reason(),
                             since,
-                            retry));
+                            retryTime));
         });
         entries.put(ensemble.id(), new Entry(ensemble.generation(), List.copyOf(steps.values())));
     }
 
     /** Forgets the steps whose retry was due when a cycle chose no step, because they are no longer needed. */
-    void forgetUnneeded(StoredEnsemble ensemble, Instant decided) {
+    void forgetUnneeded(StoredEnsemble ensemble, Instant decisionTime) {
         entries.put(
                 ensemble.id(),
                 new Entry(
                         ensemble.generation(),
                         of(ensemble).stream()
-                                .filter(step -> step.waitsAt(decided))
+                                .filter(step -> step.waitsAt(decisionTime))
                                 .toList()));
     }
 
     private static Instant retryAt(Instant since, Attempt attempt) {
-        Duration proportional = Collections.min(
+        Duration proportionalDelay = Collections.min(
                 List.of(Duration.between(since, attempt.ended()).dividedBy(ELAPSED_TIME_DIVISOR), MAX_DELAY));
-        Duration afterSlowAttempt =
+        Duration slowAttemptDelay =
                 Duration.between(attempt.began(), attempt.ended()).multipliedBy(SLOW_ATTEMPT_FACTOR);
-        return attempt.ended().plus(Collections.max(List.of(MIN_DELAY, proportional, afterSlowAttempt)));
+        return attempt.ended().plus(Collections.max(List.of(MIN_DELAY, proportionalDelay, slowAttemptDelay)));
     }
 }

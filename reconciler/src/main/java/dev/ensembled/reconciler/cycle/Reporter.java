@@ -27,7 +27,7 @@ final class Reporter {
 
     private final EnsembleStore store;
     private final Clock clock;
-    private final PerEnsemble<EnsembleStatus> written;
+    private final PerEnsemble<EnsembleStatus> writtenStatuses;
     /** The last disruptive step that was announced but not taken. */
     private final PerEnsemble<String> announcedSteps;
     /** The earliest time at which the next failure may be written. */
@@ -38,33 +38,38 @@ final class Reporter {
     Reporter(EnsembleStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
-        this.written = store.inMemory().perEnsemble();
+        this.writtenStatuses = store.inMemory().perEnsemble();
         this.announcedSteps = store.inMemory().perEnsemble();
         this.nextFailureReport = store.inMemory().perEnsemble();
         this.trends = store.inMemory().perEnsemble();
     }
 
     /** The last status that this daemon or its predecessor reported. */
-    EnsembleStatus lastReported(StoredEnsemble accepted) {
-        return written.getOrDefault(accepted.id(), accepted.status());
+    EnsembleStatus lastReported(StoredEnsemble ensemble) {
+        return writtenStatuses.getOrDefault(ensemble.id(), ensemble.status());
     }
 
     /** Computes, without writing it, the status of an ensemble for which no replica has reported one yet. */
-    EnsembleStatus unreported(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
-        return StatusReport.of(accepted.status(), desired, observed, decision, accepted.source(), clock.instant());
+    EnsembleStatus computeInitialStatus(
+            StoredEnsemble ensemble, Desired desired, Observed observed, Decision decision) {
+        return StatusReport.of(ensemble.status(), desired, observed, decision, ensemble.source(), clock.instant());
     }
 
     /** Reports a decision without a step. */
-    EnsembleStatus report(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
-        return report(accepted, lastReported(accepted), desired, observed, decision);
+    EnsembleStatus report(StoredEnsemble ensemble, Desired desired, Observed observed, Decision decision) {
+        return report(ensemble, lastReported(ensemble), desired, observed, decision);
     }
 
     /** Reports a decision without a step, based on a status that may be ahead of the last reported one. */
     EnsembleStatus report(
-            StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
-        EnsembleStatus status = status(accepted, before, desired, observed, decision);
-        write(accepted, status, false);
-        Events.ofDecision(before, decision).forEach(event -> store.publish(accepted.id(), event));
+            StoredEnsemble ensemble,
+            EnsembleStatus previousStatus,
+            Desired desired,
+            Observed observed,
+            Decision decision) {
+        EnsembleStatus status = buildStatus(ensemble, previousStatus, desired, observed, decision);
+        write(ensemble, status, false);
+        Events.ofDecision(previousStatus, decision).forEach(event -> store.publish(ensemble.id(), event));
         return status;
     }
 
@@ -74,72 +79,72 @@ final class Reporter {
      *
      * @return the ensemble with its new status
      */
-    StoredEnsemble announce(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
-        EnsembleStatus before = lastReported(accepted);
-        EnsembleStatus status = status(accepted, before, desired, observed, act);
+    StoredEnsemble announce(StoredEnsemble ensemble, Desired desired, Observed observed, Decision.Act act) {
+        EnsembleStatus previousStatus = lastReported(ensemble);
+        EnsembleStatus status = buildStatus(ensemble, previousStatus, desired, observed, act);
         String step = act.step().identity();
-        boolean again = step.equals(announcedSteps.get(accepted.id()));
-        EnsembleStatus announced = again ? before.withMembers(status.members()) : status;
-        write(accepted, announced, true);
-        announcedSteps.put(accepted.id(), step);
-        return accepted.with(announced);
+        boolean isRepeatedStep = step.equals(announcedSteps.get(ensemble.id()));
+        EnsembleStatus announcedStatus = isRepeatedStep ? previousStatus.withMembers(status.members()) : status;
+        write(ensemble, announcedStatus, true);
+        announcedSteps.put(ensemble.id(), step);
+        return ensemble.with(announcedStatus);
     }
 
     /** A written status, and the decision that it shows. */
     record Report(EnsembleStatus status, Decision decision) {}
 
     /** Reports a decision to act, together with the outcome of its step. */
-    Report report(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act, Outcome outcome) {
+    Report report(StoredEnsemble ensemble, Desired desired, Observed observed, Decision.Act act, Outcome outcome) {
         return outcome.accept(new Outcome.Visitor<>() {
             @Override
             public Report visit(Outcome.Applied applied) {
-                EnsembleStatus status = status(accepted, lastReported(accepted), desired, observed, act);
-                EnsembleStatus after = act.step().recordIn(status, observed);
-                Events.ofStep(act.step()).forEach(event -> store.publish(accepted.id(), event));
-                return new Report(writeUnblocked(accepted, after), act);
+                EnsembleStatus status = buildStatus(ensemble, lastReported(ensemble), desired, observed, act);
+                EnsembleStatus updatedStatus = act.step().recordIn(status, observed);
+                Events.ofStep(act.step()).forEach(event -> store.publish(ensemble.id(), event));
+                return new Report(writeUnblocked(ensemble, updatedStatus), act);
             }
 
             @Override
             public Report visit(Outcome.Blocked refusal) {
-                Decision blocked = new Decision.Wait(refusal.gate(), refusal.reason(), Optional.empty());
-                return new Report(report(accepted, desired, observed, blocked), blocked);
+                Decision waitDecision = new Decision.Wait(refusal.gate(), refusal.reason(), Optional.empty());
+                return new Report(report(ensemble, desired, observed, waitDecision), waitDecision);
             }
 
             @Override
             public Report visit(Outcome.SanityTestFailed failure) {
-                return report(accepted, desired, observed, act.step(), failure);
+                return report(ensemble, desired, observed, act.step(), failure);
             }
 
             @Override
             public Report visit(Outcome.Stale stale) {
                 return new Report(
-                        writeUnblocked(accepted, status(accepted, lastReported(accepted), desired, observed, act)),
+                        writeUnblocked(ensemble, buildStatus(ensemble, lastReported(ensemble), desired, observed, act)),
                         act);
             }
         });
     }
 
     /** Writes the status after a step that the platform did not block. */
-    private EnsembleStatus writeUnblocked(StoredEnsemble accepted, EnsembleStatus status) {
-        announcedSteps.remove(accepted.id());
-        write(accepted, status, false);
+    private EnsembleStatus writeUnblocked(StoredEnsemble ensemble, EnsembleStatus status) {
+        announcedSteps.remove(ensemble.id());
+        write(ensemble, status, false);
         return status;
     }
 
     /** Reports a failed sanity test as a closed gate, and records when it first failed for these instances. */
     private Report report(
-            StoredEnsemble accepted, Desired desired, Observed observed, Step test, Outcome.SanityTestFailed failure) {
-        EnsembleStatus before = lastReported(accepted);
-        FailedSanityTest failed = test.failure(
-                        before, failure.half() == Outcome.Half.WRITER, failure.refused(), clock.instant())
+            StoredEnsemble ensemble, Desired desired, Observed observed, Step test, Outcome.SanityTestFailed failure) {
+        EnsembleStatus previousStatus = lastReported(ensemble);
+        FailedSanityTest failedTest = test.failure(
+                        previousStatus, failure.half() == Outcome.Half.WRITER, failure.refused(), clock.instant())
                 .orElseThrow();
         Decision decision = PossibleCause.addTo(
-                FailingSanityTest.decision(desired, observed, failed, failure.reason(), clock.instant()), observed);
-        EnsembleStatus status = status(accepted, before, desired, observed, decision);
-        EnsembleStatus remembering = status.withMemory(status.memory().failing(failed));
-        write(accepted, remembering, false);
-        Events.ofDecision(before, decision).forEach(event -> store.publish(accepted.id(), event));
-        return new Report(remembering, decision);
+                FailingSanityTest.decision(desired, observed, failedTest, failure.reason(), clock.instant()), observed);
+        EnsembleStatus status = buildStatus(ensemble, previousStatus, desired, observed, decision);
+        EnsembleStatus statusWithFailure = status.withMemory(status.memory().failing(failedTest));
+        write(ensemble, statusWithFailure, false);
+        Events.ofDecision(previousStatus, decision).forEach(event -> store.publish(ensemble.id(), event));
+        return new Report(statusWithFailure, decision);
     }
 
     /**
@@ -147,22 +152,25 @@ final class Reporter {
      * keeps changing.
      *
      * @param observed what the cycle observed before it failed, so that the failure does not hide a member that is down
-     * @param repeated whether the previous cycle failed too; a single failure is not written, because the next cycle
+     * @param isRepeated whether the previous cycle failed too; a single failure is not written, because the next cycle
      *     usually succeeds
      * @return the status, whether or not it could be written
      */
-    EnsembleStatus fail(StoredEnsemble accepted, Optional<Observed> observed, Decision held, boolean repeated) {
-        EnsembleStatus before = lastReported(accepted);
+    EnsembleStatus fail(
+            StoredEnsemble ensemble, Optional<Observed> observed, Decision failureDecision, boolean isRepeated) {
+        EnsembleStatus previousStatus = lastReported(ensemble);
         Instant now = clock.instant();
-        EnsembleStatus status = observed.map(
-                        observation -> status(accepted, before, Desired.of(accepted), observation, held))
-                .orElseGet(() -> StatusReport.unobserved(before, accepted.generation(), accepted.source(), held, now));
-        boolean due = !now.isBefore(nextFailureReport.getOrDefault(accepted.id(), Instant.MIN));
-        if (repeated && due) {
+        EnsembleStatus status = observed.map(observation ->
+                        buildStatus(ensemble, previousStatus, Desired.of(ensemble), observation, failureDecision))
+                .orElseGet(() -> StatusReport.unobserved(
+                        previousStatus, ensemble.generation(), ensemble.source(), failureDecision, now));
+        boolean isDue = !now.isBefore(nextFailureReport.getOrDefault(ensemble.id(), Instant.MIN));
+        if (isRepeated && isDue) {
             try {
-                if (write(accepted, status, false)) {
-                    nextFailureReport.put(accepted.id(), now.plus(FAILURE_INTERVAL));
-                    Events.ofDecision(before, held).forEach(event -> store.publish(accepted.id(), event));
+                if (write(ensemble, status, false)) {
+                    nextFailureReport.put(ensemble.id(), now.plus(FAILURE_INTERVAL));
+                    Events.ofDecision(previousStatus, failureDecision)
+                            .forEach(event -> store.publish(ensemble.id(), event));
                 }
             } catch (RetryLaterException e) {
                 // The write often fails for the same reason as the cycle. The health endpoints and the web UI still
@@ -173,34 +181,38 @@ final class Reporter {
         return status;
     }
 
-    private EnsembleStatus status(
-            StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
+    private EnsembleStatus buildStatus(
+            StoredEnsemble ensemble,
+            EnsembleStatus previousStatus,
+            Desired desired,
+            Observed observed,
+            Decision decision) {
         Instant now = clock.instant();
-        Trends updated = trends.getOrDefault(accepted.id(), Trends.NONE).after(desired.spec(), observed, now);
-        trends.put(accepted.id(), updated);
-        return StatusReport.of(before, desired, observed, decision, accepted.source(), updated, now);
+        Trends updatedTrends = trends.getOrDefault(ensemble.id(), Trends.NONE).after(desired.spec(), observed, now);
+        trends.put(ensemble.id(), updatedTrends);
+        return StatusReport.of(previousStatus, desired, observed, decision, ensemble.source(), updatedTrends, now);
     }
 
     /** Writes the status unless it is unchanged, and returns whether it was written. */
-    private boolean write(StoredEnsemble accepted, EnsembleStatus status, boolean zxidsMatter) {
-        EnsembleStatus last = written.getOrDefault(accepted.id(), accepted.status());
-        boolean unchanged = isSame(last, status, zxidsMatter)
-                && (isSame(accepted.status(), status, zxidsMatter) || store.isPrunedFrom(accepted, last));
-        if (!unchanged) {
+    private boolean write(StoredEnsemble ensemble, EnsembleStatus status, boolean compareZxids) {
+        EnsembleStatus lastStatus = writtenStatuses.getOrDefault(ensemble.id(), ensemble.status());
+        boolean isUnchanged = isSame(lastStatus, status, compareZxids)
+                && (isSame(ensemble.status(), status, compareZxids) || store.isPrunedFrom(ensemble, lastStatus));
+        if (!isUnchanged) {
             try {
-                store.writeStatus(accepted.id(), last, status);
+                store.writeStatus(ensemble.id(), lastStatus, status);
             } catch (WriteConflictException e) {
                 // A different daemon has written the status. Base the next cycle on its version.
-                written.remove(accepted.id());
+                writtenStatuses.remove(ensemble.id());
                 throw e;
             }
-            written.put(accepted.id(), status);
-            Events.ofConditions(last, status).forEach(event -> store.publish(accepted.id(), event));
+            writtenStatuses.put(ensemble.id(), status);
+            Events.ofConditions(lastStatus, status).forEach(event -> store.publish(ensemble.id(), event));
         }
-        return !unchanged;
+        return !isUnchanged;
     }
 
-    private static boolean isSame(EnsembleStatus last, EnsembleStatus status, boolean zxidsMatter) {
-        return zxidsMatter ? last.equals(status) : StatusReport.sameButForZxids(last, status);
+    private static boolean isSame(EnsembleStatus lastStatus, EnsembleStatus status, boolean compareZxids) {
+        return compareZxids ? lastStatus.equals(status) : StatusReport.sameButForZxids(lastStatus, status);
     }
 }

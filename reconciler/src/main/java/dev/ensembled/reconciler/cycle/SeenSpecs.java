@@ -18,26 +18,27 @@ final class SeenSpecs {
     }
 
     private record Seen(String commit, long generation, EnsembleSpec spec, Optional<RecordedChanges> changes) {
-        Seen next(StoredEnsemble accepted) {
-            return commit.equals(commit(accepted)) && generation == accepted.generation()
+        Seen next(StoredEnsemble ensemble) {
+            return commit.equals(commit(ensemble)) && generation == ensemble.generation()
                     ? this
-                    : of(accepted, Optional.of(RecordedChanges.of(SpecChange.between(spec, accepted.spec()))));
+                    : of(ensemble, Optional.of(RecordedChanges.of(SpecChange.between(spec, ensemble.spec()))));
         }
 
-        static Seen of(StoredEnsemble accepted, Optional<RecordedChanges> changes) {
-            return new Seen(commit(accepted), accepted.generation(), accepted.spec(), changes);
+        static Seen of(StoredEnsemble ensemble, Optional<RecordedChanges> changes) {
+            return new Seen(commit(ensemble), ensemble.generation(), ensemble.spec(), changes);
         }
 
-        private static String commit(StoredEnsemble accepted) {
-            return accepted.source().map(SourceStatus::commit).orElse("");
+        private static String commit(StoredEnsemble ensemble) {
+            return ensemble.source().map(SourceStatus::commit).orElse("");
         }
     }
 
     /** Returns the changes from the previous spec; empty if this is the first spec seen. */
-    Optional<RecordedChanges> changes(StoredEnsemble accepted) {
+    Optional<RecordedChanges> changes(StoredEnsemble ensemble) {
         return specs.compute(
-                        accepted.id(),
-                        (id, before) -> before == null ? Seen.of(accepted, Optional.empty()) : before.next(accepted))
+                        ensemble.id(),
+                        (id, previous) ->
+                                previous == null ? Seen.of(ensemble, Optional.empty()) : previous.next(ensemble))
                 .changes();
     }
 }

@@ -23,7 +23,7 @@ public interface SourceStore {
      * WriteConflictException} if its ensemble has since been created, or has a different spec or source. A store
      * with a single writer need not check this.
      *
-     * @param read the result of {@link #list}
+     * @param ensembles the result of {@link #list}
      */
-    SourceChanges decidedOn(List<StoredEnsemble> read);
+    SourceChanges decidedOn(List<StoredEnsemble> ensembles);
 }

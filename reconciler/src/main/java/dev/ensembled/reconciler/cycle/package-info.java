@@ -1,5 +1,5 @@
 /**
- * One reconcile cycle of one ensemble, over interfaces that platforms implement. Imports the other packages of the
- * reconciler.
+ * Runs one reconcile cycle for one ensemble, using interfaces that the platforms implement. This package imports the
+ * other reconciler packages.
  */
 package dev.ensembled.reconciler.cycle;

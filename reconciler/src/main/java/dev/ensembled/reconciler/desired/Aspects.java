@@ -14,7 +14,7 @@ public final class Aspects {
 
     private Aspects() {}
 
-    /** Returns the aspects that a pod or a template carries, by name. */
+    /** Returns the aspects in the annotations of a pod or template, by name. */
     public static Map<String, String> of(Map<String, String> annotations) {
         Map<String, String> aspects = new TreeMap<>();
         if (annotations != null) {
@@ -42,8 +42,8 @@ public final class Aspects {
      * @param credentials a fingerprint of the super user's credentials
      */
     static Map<String, String> annotations(JsonNode template, String configDigest, String flags, String credentials) {
-        ObjectNode rest = template.deepCopy();
-        ObjectNode server = PodTemplate.server(rest);
+        ObjectNode remainder = template.deepCopy();
+        ObjectNode server = PodTemplate.server(remainder);
         Map<String, String> annotations = new TreeMap<>();
         annotations.put(PREFIX + "config", configDigest);
         annotations.put(PREFIX + "credentials", credentials);
@@ -51,10 +51,10 @@ public final class Aspects {
         annotations.put(PREFIX + "jvm", Digest.of(flags));
         JsonNode resources = server.remove("resources");
         annotations.put(PREFIX + "resources", CanonicalJson.digest(resources == null ? Map.of() : resources));
-        PodTemplate.entry(server.path("env"), "name", PodTemplate.FLAGS).remove("value");
-        PodTemplate.entry(rest.path("spec").path("volumes"), "name", PodVolumes.CONFIG)
+        PodTemplate.findElement(server.path("env"), "name", PodTemplate.FLAGS).remove("value");
+        PodTemplate.findElement(remainder.path("spec").path("volumes"), "name", PodVolumes.CONFIG)
                 .remove("configMap");
-        annotations.put(PREFIX + "template", CanonicalJson.digest(rest));
+        annotations.put(PREFIX + "template", CanonicalJson.digest(remainder));
         return annotations;
     }
 }

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the servers of an ensemble need a certificate for. Each use has two Secrets. The user or cert-manager writes the
- * certificate to the first. ensembled converts it to a key store and a trust store in ZooKeeper's format, and writes
- * those to the second, which the pods mount.
+ * The purposes for which the servers of an ensemble need a certificate. Each use has two Secrets. The user or
+ * cert-manager writes the certificate to the first. ensembled converts it to a key store and a trust store in
+ * ZooKeeper's format, and writes those to the second, which the pods mount.
  */
 public enum CertificateUse {
     /** Connections between the servers. */
@@ -19,7 +19,7 @@ public enum CertificateUse {
     /** Client connections. */
     CLIENT("client", "ssl.");
 
-    /** The server's key and certificate: ZooKeeper reads them from one file. */
+    /** The server's key and certificate, which ZooKeeper reads from a single file. */
     public static final String KEY_STORE = "keystore.pem";
 
     /** The CAs that a server trusts. */
@@ -28,7 +28,10 @@ public enum CertificateUse {
     /** The mount point of the Secrets, with a subdirectory for each use. */
     private static final String SECRETS = "/ensembled-tls";
 
-    /** Where the server reads the stores. This is an in-memory volume, because the stores contain private keys. */
+    /**
+     * The directory from which the server reads the stores. It is an in-memory volume, because the stores contain
+     * private keys.
+     */
     static final String STORES = "/ensembled-stores";
 
     private final String text;
@@ -67,30 +70,30 @@ public enum CertificateUse {
         return STORES + "/" + text;
     }
 
-    private String volume() {
+    private String volumeName() {
         return "ensembled-" + text + "-tls";
     }
 
     /** Returns a copy of the pod template that mounts the stores in the server's container. */
-    ObjectNode mountedIn(ObjectNode template, ObjectNames names) {
+    ObjectNode addMountTo(ObjectNode template, ObjectNames names) {
         PodTemplateSpec mount = new PodTemplateSpecBuilder()
                 .withNewSpec()
                 .addNewContainer()
                 .withName(PodTemplate.SERVER)
                 .addNewVolumeMount()
-                .withName(volume())
+                .withName(volumeName())
                 .withMountPath(SECRETS + "/" + text)
                 .withReadOnly(true)
                 .endVolumeMount()
                 .endContainer()
                 .addNewVolume()
-                .withName(volume())
+                .withName(volumeName())
                 .withNewSecret()
                 .withSecretName(names.stores(this))
                 .endSecret()
                 .endVolume()
                 .endSpec()
                 .build();
-        return TemplateMerge.over(template, CanonicalJson.tree(mount));
+        return TemplateMerge.merge(template, CanonicalJson.tree(mount));
     }
 }

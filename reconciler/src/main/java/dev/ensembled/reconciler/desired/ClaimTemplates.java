@@ -16,19 +16,24 @@ import java.util.Map;
 record ClaimTemplates(ObjectNames names, StorageSpec storage, Shape shape) {
 
     List<PersistentVolumeClaim> claims() {
-        PersistentVolumeClaim data = claim(names.dataClaim(), false);
-        return shape.log() == LogVolume.SHARED ? List.of(data) : List.of(data, claim(names.logClaim(), true));
+        PersistentVolumeClaim data = buildClaim(names.dataClaim(), false);
+        return shape.log() == LogVolume.SHARED ? List.of(data) : List.of(data, buildClaim(names.logClaim(), true));
     }
 
-    private PersistentVolumeClaim claim(String name, boolean forLog) {
-        ClaimTemplate existing = shape.claims().get(name);
-        return existing == null
-                ? claim(name, storage.size(forLog), storage.storageClassName(forLog), names.claimLabels())
-                : claim(name, Long.toString(existing.bytes()), existing.storageClass(), existing.labels());
+    private PersistentVolumeClaim buildClaim(String name, boolean isLogVolume) {
+        ClaimTemplate existingTemplate = shape.claims().get(name);
+        return existingTemplate == null
+                ? buildClaim(
+                        name, storage.size(isLogVolume), storage.storageClassName(isLogVolume), names.claimLabels())
+                : buildClaim(
+                        name,
+                        Long.toString(existingTemplate.bytes()),
+                        existingTemplate.storageClass(),
+                        existingTemplate.labels());
     }
 
     /** Omits annotations. They are set on the PVCs themselves, where they can be changed. */
-    private static PersistentVolumeClaim claim(
+    private static PersistentVolumeClaim buildClaim(
             String name, String size, String storageClass, Map<String, String> labels) {
         return new PersistentVolumeClaimBuilder()
                 .withMetadata(new ObjectMetaBuilder()

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The connection strings of an ensemble on Kubernetes. Applications may restart when the strings change, and some
- * clients fail if a single name does not resolve. The strings therefore follow what the servers offer now, and ignore
- * pending changes:
+ * Builds the connection strings of an ensemble on Kubernetes. Applications may restart when the strings change, and
+ * some clients fail if a single name does not resolve. The strings therefore reflect the current state of the servers
+ * and ignore pending changes:
  *
  * <ul>
- *   <li>A server is listed from when it joins until the spec drops it, even while it is down or rejoining.
- *   <li>The TLS port is listed from when all servers have it until the spec drops it.
+ *   <li>A server is listed once it has joined, even while it is down or rejoining, until it is removed from the spec.
+ *   <li>The TLS port is listed once all servers have opened it, until it is removed from the spec.
  *   <li>The plaintext port is listed while it is open.
  * </ul>
  */
@@ -24,49 +24,55 @@ public final class Connections {
     private Connections() {}
 
     /**
-     * Returns the connection strings; empty while no server serves.
+     * Returns the connection strings; empty while no server is serving.
      *
-     * @param before the last reported strings; null if there are none
+     * @param reportedConnection the last reported strings; null if there are none
      */
-    public static Optional<Connection> of(Desired desired, List<Member> members, Connection before) {
-        Connection last = before == null ? new Connection(null, null, null, null) : before;
+    public static Optional<Connection> of(Desired desired, List<Member> members, Connection reportedConnection) {
+        Connection previousConnection =
+                reportedConnection == null ? new Connection(null, null, null, null) : reportedConnection;
         return Membership.newest(members.stream().map(Member::server))
-                .map(committed -> of(desired, members, committed, last));
+                .map(membership -> of(desired, members, membership, previousConnection));
     }
 
-    private static Connection of(Desired desired, List<Member> members, Membership committed, Connection last) {
+    private static Connection of(
+            Desired desired, List<Member> members, Membership membership, Connection previousConnection) {
         ObjectNames names = ObjectNames.of(desired);
-        int listed = last.strings().values().stream()
+        int previousCount = previousConnection.strings().values().stream()
                 .mapToInt(text -> text.split(",", -1).length)
                 .max()
                 .orElse(0);
-        int count = Math.min(desired.members().size(), Math.max(listed, desired.replicasUpTo(committed.highest())));
+        int count =
+                Math.min(desired.members().size(), Math.max(previousCount, desired.replicasUpTo(membership.highest())));
         List<String> servers = IntStream.range(desired.firstId(), desired.firstId() + count)
                 .mapToObj(names::host)
                 .toList();
         List<String> service =
                 List.of(names.clientService() + "." + desired.id().namespace() + ".svc");
-        Integer plain = committed.tlsOnly().isEmpty() ? names.ports().client() : null;
-        Integer secure = Optional.ofNullable(desired.spec().tls().client())
-                .filter(tls -> last.tlsService() != null || plain == null || allHaveTls(members, committed))
+        Integer plaintextPort = membership.tlsOnly().isEmpty() ? names.ports().client() : null;
+        Integer tlsPort = Optional.ofNullable(desired.spec().tls().client())
+                .filter(tls -> previousConnection.tlsService() != null
+                        || plaintextPort == null
+                        || hasTlsOnAllMembers(members, membership))
                 .map(ClientTls::port)
                 .orElse(null);
 
-        if (secure == null && plain == null) {
+        if (tlsPort == null && plaintextPort == null) {
             // A spec that drops the only port is rejected, so the servers keep that port.
-            return new Connection(null, null, last.tlsService(), last.tlsServers());
+            return new Connection(null, null, previousConnection.tlsService(), previousConnection.tlsServers());
         }
         // The Service gets a new port immediately, but the servers only when they restart.
-        Integer serverTlsPort = secure == null ? null : openTlsPort(members).orElse(secure);
+        Integer serverTlsPort =
+                tlsPort == null ? null : findLeaderTlsPort(members).orElse(tlsPort);
         return new Connection(
-                connectString(service, plain),
-                connectString(servers, plain),
-                connectString(service, secure),
-                connectString(servers, serverTlsPort));
+                buildConnectString(service, plaintextPort),
+                buildConnectString(servers, plaintextPort),
+                buildConnectString(service, tlsPort),
+                buildConnectString(servers, serverTlsPort));
     }
 
     /** Returns the TLS port that the leader reports. The leader is the last server to restart. */
-    private static Optional<Integer> openTlsPort(List<Member> members) {
+    private static Optional<Integer> findLeaderTlsPort(List<Member> members) {
         return members.stream()
                 .filter(Member::leads)
                 .flatMap(member -> member.server().serving().stream())
@@ -76,13 +82,13 @@ public final class Connections {
                 .findFirst();
     }
 
-    private static boolean allHaveTls(List<Member> members, Membership committed) {
-        return members.stream().filter(member -> committed.has(member.id())).allMatch(member -> member.instance()
+    private static boolean hasTlsOnAllMembers(List<Member> members, Membership membership) {
+        return members.stream().filter(member -> membership.has(member.id())).allMatch(member -> member.instance()
                 .filter(instance -> CertificateUse.of(instance.aspects()).contains(CertificateUse.CLIENT))
                 .isPresent());
     }
 
-    private static String connectString(List<String> hosts, Integer port) {
+    private static String buildConnectString(List<String> hosts, Integer port) {
         return port == null
                 ? null
                 : hosts.stream().map(host -> host + ":" + port).collect(Collectors.joining(","));

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What should exist for one ensemble, independent of the platform that creates files or objects for it.
+ * The desired state of one ensemble, independent of the platform.
  *
- * @param generation the generation of the accepted spec, which the status echoes
+ * @param generation the generation of the accepted spec, which is reported back in the status
  * @param members the member slots by id; the first {@code spec.voters()} are voters, the rest are observers
- * @param requests what users have requested in addition to the spec
+ * @param requests the user requests that apply in addition to the spec
  * @param labels the labels of the ZooKeeperEnsemble
  */
 public record Desired(
@@ -28,8 +28,8 @@ public record Desired(
         List<MemberSlot> members,
         Requests requests,
         Map<String, String> labels) {
-    private static final String GROUP = "group.";
-    private static final String WEIGHT = "weight.";
+    private static final String GROUP_PREFIX = "group.";
+    private static final String WEIGHT_PREFIX = "weight.";
 
     public Desired {
         members = List.copyOf(members);
@@ -51,25 +51,25 @@ public record Desired(
     }
 
     /** Returns a copy with the given resource labels. */
-    public Desired with(Map<String, String> others) {
-        return new Desired(id, spec, generation, members, requests, others);
+    public Desired with(Map<String, String> newLabels) {
+        return new Desired(id, spec, generation, members, requests, newLabels);
     }
 
     /** Returns the desired state for a spec and its requests. */
     public static Desired of(EnsembleId id, EnsembleSpec spec, long generation, Requests requests) {
-        int first = firstId(spec);
+        int firstId = firstId(spec);
         List<MemberSlot> members = IntStream.range(0, spec.servers())
-                .mapToObj(place -> new MemberSlot(first + place, place < spec.voters()))
+                .mapToObj(index -> new MemberSlot(firstId + index, index < spec.voters()))
                 .toList();
         return new Desired(id, spec, generation, members, requests, Map.of());
     }
 
     /** Returns a copy with the given member slots instead of the spec's. */
-    public Desired with(List<MemberSlot> others) {
-        return new Desired(id, spec, generation, others, requests, labels);
+    public Desired with(List<MemberSlot> newMembers) {
+        return new Desired(id, spec, generation, newMembers, requests, labels);
     }
 
-    /** Whether the spec asks for this member slot. */
+    /** Whether the desired state includes this member. */
     public boolean wants(int member) {
         return member >= firstId() && member < firstId() + members.size();
     }
@@ -88,39 +88,39 @@ public record Desired(
         return member - firstId() + 1;
     }
 
-    /** Returns the membership that the spec asks for. It has no version, because it is not committed. */
+    /** Returns the desired membership. It has no version, because it is not committed. */
     public Membership membership() {
-        return new Membership(0, ids(true), ids(false), groups(), weights());
+        return new Membership(0, memberIds(true), memberIds(false), parseGroups(), parseWeights());
     }
 
-    /** Whether a key of {@code spec.config} belongs to the membership and not to a server's own configuration. */
+    /** Whether a {@code spec.config} key is part of the membership rather than of the static server configuration. */
     public static boolean ofMembership(String key) {
-        return key.startsWith(GROUP) || key.startsWith(WEIGHT);
+        return key.startsWith(GROUP_PREFIX) || key.startsWith(WEIGHT_PREFIX);
     }
 
-    private Set<Integer> ids(boolean voting) {
+    private Set<Integer> memberIds(boolean isVoter) {
         return members.stream()
-                .filter(place -> place.voter() == voting)
+                .filter(slot -> slot.voter() == isVoter)
                 .map(MemberSlot::id)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private Map<Integer, Integer> groups() {
+    private Map<Integer, Integer> parseGroups() {
         Map<Integer, Integer> groups = new TreeMap<>();
         spec.config().forEach((key, value) -> {
-            if (key.startsWith(GROUP)) {
-                int group = Integer.parseInt(key.substring(GROUP.length()));
+            if (key.startsWith(GROUP_PREFIX)) {
+                int group = Integer.parseInt(key.substring(GROUP_PREFIX.length()));
                 Arrays.stream(value.split(":", -1)).forEach(id -> groups.put(Integer.valueOf(id.strip()), group));
             }
         });
         return groups;
     }
 
-    private Map<Integer, Integer> weights() {
+    private Map<Integer, Integer> parseWeights() {
         Map<Integer, Integer> weights = new TreeMap<>();
         spec.config().forEach((key, value) -> {
-            if (key.startsWith(WEIGHT)) {
-                weights.put(Integer.valueOf(key.substring(WEIGHT.length())), Integer.valueOf(value.strip()));
+            if (key.startsWith(WEIGHT_PREFIX)) {
+                weights.put(Integer.valueOf(key.substring(WEIGHT_PREFIX.length())), Integer.valueOf(value.strip()));
             }
         });
         return weights;

@@ -52,13 +52,13 @@ public final class Drift {
     }
 
     private void compareFields(
-            String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean whole) {
+            String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean isExactMatch) {
         desired.properties().forEach(field -> {
             String name = field.getKey();
             List<Difference.Step> childSteps = append(steps, new Difference.Step(name, Optional.empty()));
             compare(path.isEmpty() ? name : path + "." + name, childSteps, field.getValue(), live.path(name));
         });
-        if (whole) {
+        if (isExactMatch) {
             live.fieldNames().forEachRemaining(name -> {
                 if (!desired.has(name)) {
                     List<Difference.Step> childSteps = append(steps, new Difference.Step(name, Optional.empty()));
@@ -78,17 +78,17 @@ public final class Drift {
             compareFields(path, steps, desired, live, COMPARED_AS_WHOLE.contains(name));
         } else if (desired.isArray() && live.isArray()) {
             compareLists(path, steps, desired, live);
-        } else if (!same(steps, desired, live)) {
+        } else if (!isEqual(steps, desired, live)) {
             differences.add(new Difference(path, steps));
         }
     }
 
     private void compareLists(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live) {
-        Optional<String> key = key(steps, desired);
+        Optional<String> key = findMergeKey(steps, desired);
         if (key.isPresent()) {
             for (JsonNode element : desired) {
-                String id = id(element, key.get());
-                compareElement(path, steps, id, element, find(live, key.get(), id));
+                String id = elementId(element, key.get());
+                compareElement(path, steps, id, element, findElement(live, key.get(), id));
             }
         } else if (desired.size() != live.size()) {
             differences.add(new Difference(path, steps));
@@ -101,9 +101,9 @@ public final class Drift {
 
     private void compareElement(String path, List<Difference.Step> steps, String id, JsonNode desired, JsonNode live) {
         String element = path + "[" + id + "]";
-        Difference.Step last = steps.get(steps.size() - 1);
+        Difference.Step lastStep = steps.get(steps.size() - 1);
         List<Difference.Step> childSteps =
-                append(steps.subList(0, steps.size() - 1), new Difference.Step(last.field(), Optional.of(id)));
+                append(steps.subList(0, steps.size() - 1), new Difference.Step(lastStep.field(), Optional.of(id)));
         if (live.isMissingNode()) {
             differences.add(new Difference(element, childSteps));
         } else {
@@ -114,20 +114,21 @@ public final class Drift {
     private void compareInOrder(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live) {
         if (desired.isObject() && live.isObject()) {
             compareFields(path, steps, desired, live, false);
-        } else if (!same(steps, desired, live)) {
+        } else if (!isEqual(steps, desired, live)) {
             differences.add(new Difference(path, steps));
         }
     }
 
-    private static Optional<String> key(List<Difference.Step> steps, JsonNode list) {
+    private static Optional<String> findMergeKey(List<Difference.Step> steps, JsonNode list) {
         String name = steps.get(steps.size() - 1).field();
         boolean isServicePorts = name.equals("ports") && list.path(0).has("port");
-        String key = isServicePorts ? "port" : TemplateMerge.key(name).orElseGet(() -> EXTRA_LIST_KEYS.get(name));
+        String key =
+                isServicePorts ? "port" : TemplateMerge.findMergeKey(name).orElseGet(() -> EXTRA_LIST_KEYS.get(name));
         if (key == null) {
             return Optional.empty();
         }
         for (JsonNode element : list) {
-            if (id(element, key).isEmpty()) {
+            if (elementId(element, key).isEmpty()) {
                 return Optional.empty();
             }
         }
@@ -135,14 +136,14 @@ public final class Drift {
     }
 
     /** Returns the key of an element; the key of a claim template is in its metadata. */
-    private static String id(JsonNode element, String key) {
-        JsonNode direct = element.path(key);
-        return direct.isMissingNode() ? element.path("metadata").path(key).asText() : direct.asText();
+    private static String elementId(JsonNode element, String key) {
+        JsonNode keyValue = element.path(key);
+        return keyValue.isMissingNode() ? element.path("metadata").path(key).asText() : keyValue.asText();
     }
 
-    private static JsonNode find(JsonNode list, String key, String id) {
+    private static JsonNode findElement(JsonNode list, String key, String id) {
         for (JsonNode element : list) {
-            if (id(element, key).equals(id)) {
+            if (elementId(element, key).equals(id)) {
                 return element;
             }
         }
@@ -159,17 +160,17 @@ public final class Drift {
         return desired.isNull() || desired.asText().isEmpty() || (desired.isNumber() && desired.asDouble() == 0);
     }
 
-    private static boolean same(List<Difference.Step> steps, JsonNode desired, JsonNode live) {
+    private static boolean isEqual(List<Difference.Step> steps, JsonNode desired, JsonNode live) {
         if (desired.isNumber() && live.isNumber()) {
             return desired.decimalValue().compareTo(live.decimalValue()) == 0;
         }
-        boolean quantity = steps.get(steps.size() - 1).field().equals("sizeLimit")
+        boolean isQuantity = steps.get(steps.size() - 1).field().equals("sizeLimit")
                 || (steps.size() > 1
                         && QUANTITIES.contains(steps.get(steps.size() - 2).field()));
-        return quantity ? sameAmount(desired.asText(), live.asText()) : desired.equals(live);
+        return isQuantity ? isSameQuantity(desired.asText(), live.asText()) : desired.equals(live);
     }
 
-    private static boolean sameAmount(String desired, String live) {
+    private static boolean isSameQuantity(String desired, String live) {
         try {
             return Quantity.getAmountInBytes(Quantity.parse(desired))
                             .compareTo(Quantity.getAmountInBytes(Quantity.parse(live)))
@@ -181,8 +182,8 @@ public final class Drift {
     }
 
     private static List<Difference.Step> append(List<Difference.Step> steps, Difference.Step step) {
-        List<Difference.Step> longer = new ArrayList<>(steps);
-        longer.add(step);
-        return longer;
+        List<Difference.Step> result = new ArrayList<>(steps);
+        result.add(step);
+        return result;
     }
 }

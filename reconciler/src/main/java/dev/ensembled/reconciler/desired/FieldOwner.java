@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Finds the manager that set a field of a live object, by its {@code metadata.managedFields}. */
+/** Uses {@code metadata.managedFields} to find the field manager that set a field of a live object. */
 public final class FieldOwner {
     private FieldOwner() {}
 
@@ -23,16 +23,16 @@ public final class FieldOwner {
      * example after a field was removed.
      */
     public static Optional<String> of(Difference difference, JsonNode live, String ourManager) {
-        String newest = "";
+        String newestTime = "";
         Optional<String> owner = Optional.empty();
         for (JsonNode entry : live.path("metadata").path("managedFields")) {
             String manager = entry.path("manager").asText();
             String time = entry.path("time").asText();
             if (!manager.equals(ourManager)
                     && !entry.path("subresource").asText().equals("status")
-                    && time.compareTo(newest) >= 0
+                    && time.compareTo(newestTime) >= 0
                     && owns(entry.path("fieldsV1"), difference)) {
-                newest = time;
+                newestTime = time;
                 owner = Optional.of(manager);
             }
         }
@@ -45,7 +45,7 @@ public final class FieldOwner {
      */
     public static boolean isOnly(String ourManager, Difference difference, JsonNode live) {
         return of(difference, live, ourManager).isEmpty()
-                && entries(live).anyMatch(entry -> owns(entry.path("fieldsV1"), difference));
+                && managedFieldEntries(live).anyMatch(entry -> owns(entry.path("fieldsV1"), difference));
     }
 
     /**
@@ -57,7 +57,7 @@ public final class FieldOwner {
      * @param immutableField a field that every object of this kind is created with, and that no request can change
      */
     public static boolean isOwnedByCreator(Difference difference, Difference immutableField, JsonNode live) {
-        return entries(live)
+        return managedFieldEntries(live)
                 .filter(entry -> entry.path("operation").asText().equals("Update"))
                 .filter(entry -> entry.path("subresource").asText().isEmpty())
                 .filter(entry -> owns(entry.path("fieldsV1"), immutableField))
@@ -66,48 +66,50 @@ public final class FieldOwner {
 
     /** Returns, for each field manager, the part of a live object that it owns; the status is left out. */
     public static Map<String, JsonNode> fieldsByManager(JsonNode live) {
-        Map<String, JsonNode> owned = new TreeMap<>();
-        entries(live)
+        Map<String, JsonNode> fieldsByManager = new TreeMap<>();
+        managedFieldEntries(live)
                 .filter(entry -> entry.path("subresource").asText().isEmpty()
                         && entry.path("fieldsV1").isObject())
-                // A manager has one entry for what it applied, and one for what it patched.
+                // A manager has separate entries for its Apply and Update operations.
                 .sorted(Comparator.comparing(entry -> entry.path("operation").asText()))
-                .forEach(
-                        entry -> owned.putIfAbsent(entry.path("manager").asText(), part(live, entry.path("fieldsV1"))));
-        return owned;
+                .forEach(entry -> fieldsByManager.putIfAbsent(
+                        entry.path("manager").asText(), extractOwnedPart(live, entry.path("fieldsV1"))));
+        return fieldsByManager;
     }
 
-    private static JsonNode part(JsonNode value, JsonNode fields) {
+    private static JsonNode extractOwnedPart(JsonNode value, JsonNode fields) {
         if (fields.isEmpty() || !value.isContainerNode()) {
             return value;
         }
         if (value.isArray()) {
             ArrayNode elements = JsonNodeFactory.instance.arrayNode();
             value.forEach(element -> fields.properties()
-                    .forEach(field -> partOfElement(element, field.getKey(), field.getValue())
+                    .forEach(field -> extractOwnedElement(element, field.getKey(), field.getValue())
                             .ifPresent(elements::add)));
             return elements;
         }
         ObjectNode part = JsonNodeFactory.instance.objectNode();
         value.properties().stream()
                 .filter(field -> fields.has("f:" + field.getKey()))
-                .forEach(field -> part.set(field.getKey(), part(field.getValue(), fields.get("f:" + field.getKey()))));
+                .forEach(field -> part.set(
+                        field.getKey(), extractOwnedPart(field.getValue(), fields.get("f:" + field.getKey()))));
         return part;
     }
 
     /** A list element is identified by its value ({@code v:}) or by its key fields ({@code k:}). */
-    private static Optional<JsonNode> partOfElement(JsonNode element, String name, JsonNode fields) {
+    private static Optional<JsonNode> extractOwnedElement(JsonNode element, String name, JsonNode fields) {
         if (!name.startsWith("k:")) {
             return Optional.of(element).filter(value -> name.equals("v:" + value));
         }
-        return Optional.of(key(name.substring(2)))
+        return Optional.of(parseKey(name.substring(2)))
                 .filter(key -> key.isObject()
                         && key.properties().stream()
                                 .allMatch(field -> field.getValue().equals(element.get(field.getKey()))))
-                .map(key -> part(element, fields).<ObjectNode>deepCopy().setAll((ObjectNode) key));
+                .map(key ->
+                        extractOwnedPart(element, fields).<ObjectNode>deepCopy().setAll((ObjectNode) key));
     }
 
-    private static Stream<JsonNode> entries(JsonNode live) {
+    private static Stream<JsonNode> managedFieldEntries(JsonNode live) {
         return StreamSupport.stream(live.path("metadata").path("managedFields").spliterator(), false);
     }
 
@@ -116,7 +118,7 @@ public final class FieldOwner {
         for (Difference.Step step : difference.steps()) {
             node = node.path("f:" + step.field());
             if (step.element().isPresent()) {
-                node = element(node, step.element().get());
+                node = findElement(node, step.element().get());
             }
             if (node.isMissingNode()) {
                 return false;
@@ -129,7 +131,7 @@ public final class FieldOwner {
         return true;
     }
 
-    private static JsonNode element(JsonNode list, String id) {
+    private static JsonNode findElement(JsonNode list, String id) {
         for (Map.Entry<String, JsonNode> entry : list.properties()) {
             if (entry.getKey().startsWith("k:") && keyContains(entry.getKey().substring(2), id)) {
                 return entry.getValue();
@@ -139,10 +141,10 @@ public final class FieldOwner {
     }
 
     private static boolean keyContains(String key, String id) {
-        return key(key).valueStream().anyMatch(value -> value.asText().equals(id));
+        return parseKey(key).valueStream().anyMatch(value -> value.asText().equals(id));
     }
 
-    private static JsonNode key(String text) {
+    private static JsonNode parseKey(String text) {
         try {
             return CanonicalJson.MAPPER.readTree(text);
         } catch (JsonProcessingException e) {

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 /**
  * The labels that an ensemble's objects inherit from its resource, such as a team or a cost center.
  *
- * <p>Ownership labels of tools are not inherited: Argo CD, Flux, kapp or the addon manager would prune an object that
- * has their label but is not in their sources. Neither are labels that expose a Service. Those belong in {@code
- * spec.service}, where the exposure policy applies.
+ * <p>The ownership labels of other tools are not inherited: Argo CD, Flux, kapp or the addon manager would prune an
+ * object that has their label but is not in their sources. Labels that expose a Service are not inherited either. They
+ * belong in {@code spec.service}, where the exposure policy applies.
  */
 final class InheritedLabels {
     /** Labels in these domains and their subdomains are reserved for tools. */
@@ -31,13 +31,13 @@ final class InheritedLabels {
     private InheritedLabels() {}
 
     static SortedMap<String, String> of(Map<String, String> labels) {
-        SortedMap<String, String> inherited = new TreeMap<>();
+        SortedMap<String, String> inheritedLabels = new TreeMap<>();
         labels.forEach((key, value) -> {
             if (key.equals(PART_OF) || !(isToolLabel(key) || ServiceRule.isExposing(key))) {
-                inherited.put(key, value);
+                inheritedLabels.put(key, value);
             }
         });
-        return inherited;
+        return inheritedLabels;
     }
 
     private static boolean isToolLabel(String key) {

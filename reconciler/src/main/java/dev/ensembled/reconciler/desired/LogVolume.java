@@ -12,24 +12,24 @@ import java.util.TreeMap;
  * drop the claim template. Otherwise a server that restarted for an unrelated reason would not find its log.
  */
 public enum LogVolume {
-    /** On the data volume. */
+    /** The log is on the data volume. */
     SHARED,
-    /** On its own volume. */
+    /** The log is on a dedicated volume. */
     OWN,
-    /** On the data volume, with the log volume still mounted so that {@code start.sh} can move the log off it. */
+    /** The log is on the data volume, but the log volume is still mounted so that {@code start.sh} can migrate it. */
     LEAVING;
 
     /** The aspect of a revision whose servers still mount the log volume but no longer write to it. */
     private static final String ASPECT = "log-volume";
 
-    /** Returns the layout that the spec asks for. */
+    /** Returns the desired layout. */
     public static LogVolume of(Desired desired) {
         return desired.spec().storage().log() == null ? SHARED : OWN;
     }
 
     /**
-     * Returns the layout to use now on the way to this one, given whether the StatefulSet has a claim template for the
-     * log.
+     * Returns the current layout in the transition to this one, given whether the StatefulSet has a claim template for
+     * the log.
      */
     public LogVolume now(boolean hasClaimTemplate) {
         if (!hasClaimTemplate) {
@@ -39,15 +39,15 @@ public enum LogVolume {
     }
 
     /**
-     * Whether the server of a pod with this layout is known to have its log on the data volume, so that its log volume can be dropped. A
-     * server moves its log when it starts, which is certain only once it is ready.
+     * Whether a pod with this layout is known to have its log on the data volume, so that its log volume can be
+     * dropped. A server moves its log at startup, so the move is confirmed only when the pod is ready.
      */
     public boolean hasLogOnDataVolume(boolean ready) {
         return this == SHARED || (this == LEAVING && ready);
     }
 
     /** Adds the aspect to a pod template. */
-    void markIn(ObjectNode template) {
+    void addAspectTo(ObjectNode template) {
         if (this == LEAVING) {
             Aspects.put(template, ASPECT, name());
         }
@@ -55,9 +55,9 @@ public enum LogVolume {
 
     /** Returns the given aspects plus the one that marks {@link #LEAVING}. */
     public static Map<String, String> leaving(Map<String, String> aspects) {
-        Map<String, String> leaving = new TreeMap<>(aspects);
-        leaving.put(ASPECT, LEAVING.name());
-        return leaving;
+        Map<String, String> result = new TreeMap<>(aspects);
+        result.put(ASPECT, LEAVING.name());
+        return result;
     }
 
     /** Whether the servers of a revision with these aspects have moved their log off the log volume. */

@@ -38,8 +38,8 @@ import java.util.stream.Stream;
  */
 public record Manifests(List<HasMetadata> objects) {
     /**
-     * Annotation: the digest of the object as it was applied, which distinguishes drift from a change of the desired
-     * object.
+     * The annotation that stores the digest of the last applied object. It distinguishes drift from a change in the
+     * desired state.
      */
     public static final String APPLIED = "ensembled.dev/applied";
 
@@ -64,7 +64,7 @@ public record Manifests(List<HasMetadata> objects) {
         return of(desired, Shape.of(desired));
     }
 
-    /** Returns the objects that should exist now, with the ensemble in this shape. */
+    /** Returns the objects that should exist while the ensemble has the given shape. */
     public static Manifests of(Desired desired, Shape shape) {
         return new Manifests(
                 trees(desired, shape).stream().map(Manifests::toModel).toList());
@@ -83,15 +83,15 @@ public record Manifests(List<HasMetadata> objects) {
         ObjectNames names = ObjectNames.of(desired);
         ServerFiles files = ServerFiles.of(desired, shape.tls(), shape.users());
         List<ObjectNode> objects = new ArrayList<>(List.of(
-                tree(config(names, names.configMap(files.digest()), files.texts())),
-                tree(headlessService(names, shape.tls())),
-                tree(clientService(names, desired.spec().service(), shape.tls())),
-                tree(budget(names, desired, shape))));
+                tree(buildConfigMap(names, names.configMap(files.digest()), files.texts())),
+                tree(buildHeadlessService(names, shape.tls())),
+                tree(buildClientService(names, desired.spec().service(), shape.tls())),
+                tree(buildPdb(names, desired, shape))));
         new NetworkRules(desired, shape.tls())
                 .policy(names, metadata(names, names.networkPolicy(), "network-policy"))
                 .ifPresent(policy -> objects.add(tree(policy)));
-        objects.add(tree(volumeSizes(names, desired.spec().storage())));
-        objects.add(statefulSet(names, desired, files, shape));
+        objects.add(tree(buildVolumeSizes(names, desired.spec().storage())));
+        objects.add(buildStatefulSet(names, desired, files, shape));
         return objects.stream().map(Manifests::withDigest).toList();
     }
 
@@ -101,25 +101,25 @@ public record Manifests(List<HasMetadata> objects) {
      *
      * @param password the super user's password; empty if there is none
      */
-    public Manifests holding(ObjectNames names, ReleasedTemplate released, Optional<String> password) {
-        List<ObjectNode> held = new ArrayList<>();
+    public Manifests holding(ObjectNames names, ReleasedTemplate releasedTemplate, Optional<String> password) {
+        List<ObjectNode> releasedObjects = new ArrayList<>();
         boolean hasFiles = objects.stream()
-                .anyMatch(object -> object.getMetadata().getName().equals(released.configMap()));
-        if (!hasFiles && !released.files().isEmpty()) {
-            held.add(tree(config(names, released.configMap(), released.files())));
+                .anyMatch(object -> object.getMetadata().getName().equals(releasedTemplate.configMap()));
+        if (!hasFiles && !releasedTemplate.files().isEmpty()) {
+            releasedObjects.add(tree(buildConfigMap(names, releasedTemplate.configMap(), releasedTemplate.files())));
         }
-        password.ifPresent(key -> held.add(tree(new ConfigMapBuilder()
+        password.ifPresent(key -> releasedObjects.add(tree(new ConfigMapBuilder()
                 .withMetadata(metadata(names, names.releasedTemplate(), "config"))
-                .withData(released.signed(key))
+                .withData(releasedTemplate.toSignedData(key))
                 .build())));
-        ObjectNode set = tree(statefulSet());
-        set.withObject("/metadata/annotations").remove(APPLIED);
-        set.withObject("/spec").set("template", released.template());
-        set.withObject("/spec").set("volumeClaimTemplates", released.claims());
-        held.add(set);
+        ObjectNode statefulSetTree = tree(statefulSet());
+        statefulSetTree.withObject("/metadata/annotations").remove(APPLIED);
+        statefulSetTree.withObject("/spec").set("template", releasedTemplate.template());
+        statefulSetTree.withObject("/spec").set("volumeClaimTemplates", releasedTemplate.claims());
+        releasedObjects.add(statefulSetTree);
         return new Manifests(Stream.concat(
                         objects.stream().filter(object -> !(object instanceof StatefulSet)),
-                        held.stream().map(Manifests::withDigest).map(Manifests::toModel))
+                        releasedObjects.stream().map(Manifests::withDigest).map(Manifests::toModel))
                 .toList());
     }
 
@@ -136,7 +136,7 @@ public record Manifests(List<HasMetadata> objects) {
         return Aspects.of(statefulSet().getSpec().getTemplate().getMetadata().getAnnotations());
     }
 
-    private static ConfigMap config(ObjectNames names, String name, Map<String, String> files) {
+    private static ConfigMap buildConfigMap(ObjectNames names, String name, Map<String, String> files) {
         return new ConfigMapBuilder()
                 .withMetadata(metadata(names, name, "config"))
                 .withImmutable(true)
@@ -144,8 +144,11 @@ public record Manifests(List<HasMetadata> objects) {
                 .build();
     }
 
-    /** The sizes are not in the immutable ConfigMap, whose name is in the pod template: expanding a volume must not restart a server. */
-    private static ConfigMap volumeSizes(ObjectNames names, StorageSpec storage) {
+    /**
+     * The volume sizes are kept out of the immutable ConfigMap, because the pod template refers to its name and
+     * expanding a volume must not restart a server.
+     */
+    private static ConfigMap buildVolumeSizes(ObjectNames names, StorageSpec storage) {
         return new ConfigMapBuilder()
                 .withMetadata(metadata(names, names.volumeSizes(), "config"))
                 .addToData("data-bytes", Long.toString(storage.bytes(false)))
@@ -153,8 +156,10 @@ public record Manifests(List<HasMetadata> objects) {
                 .build();
     }
 
-    /** Publishes the names of servers that are not ready yet: they need each other to become ready. */
-    private static Service headlessService(ObjectNames names, ServerTls tls) {
+    /**
+     * Publishes the addresses of servers that are not ready yet, because the servers need each other to become ready.
+     */
+    private static Service buildHeadlessService(ObjectNames names, ServerTls tls) {
         return new ServiceBuilder()
                 .withMetadata(metadata(names, names.headlessService(), "peers"))
                 .withNewSpec()
@@ -171,7 +176,7 @@ public record Manifests(List<HasMetadata> objects) {
     }
 
     /** Omits the default type, so that an adopted Service keeps the type that its previous owner set. */
-    private static Service clientService(ObjectNames names, ServiceSpec service, ServerTls tls) {
+    private static Service buildClientService(ObjectNames names, ServiceSpec service, ServerTls tls) {
         return new ServiceBuilder()
                 .withMetadata(metadata(names, names.clientService(), "clients"))
                 .editMetadata()
@@ -195,14 +200,14 @@ public record Manifests(List<HasMetadata> objects) {
      * Members that are not ready count as unavailable, so that a node drain evicts no further member during the
      * bootstrap or while a member syncs. This is the Kubernetes default, set explicitly.
      */
-    private static PodDisruptionBudget budget(ObjectNames names, Desired desired, Shape shape) {
-        int unavailable = Math.min(desired.spec().budget().maxUnavailable(), shape.tolerated());
+    private static PodDisruptionBudget buildPdb(ObjectNames names, Desired desired, Shape shape) {
+        int maxUnavailable = Math.min(desired.spec().budget().maxUnavailable(), shape.tolerated());
         return new PodDisruptionBudgetBuilder()
                 .withMetadata(metadata(names, names.budget(), "budget"))
                 .withNewSpec()
-                .withMaxUnavailable(new IntOrString(unavailable))
+                .withMaxUnavailable(new IntOrString(maxUnavailable))
                 .withUnhealthyPodEvictionPolicy(
-                        requiresAnyReady(unavailable, shape.replicas()) ? "IfHealthyBudget" : "AlwaysAllow")
+                        requiresAnyReady(maxUnavailable, shape.replicas()) ? "IfHealthyBudget" : "AlwaysAllow")
                 .withNewSelector()
                 .withMatchLabels(names.podSelector())
                 .endSelector()
@@ -214,12 +219,15 @@ public record Manifests(List<HasMetadata> objects) {
      * Whether a PDB requires any pod to be ready. If it requires none, Kubernetes by default never evicts an unready
      * pod, so the only server of an ensemble could not be restarted.
      */
-    public static boolean requiresAnyReady(int maxUnavailable, int places) {
-        return places > maxUnavailable;
+    public static boolean requiresAnyReady(int maxUnavailable, int replicas) {
+        return replicas > maxUnavailable;
     }
 
-    /** Parallel and OnDelete leave all ordering to ensembled. PVCs are retained whatever happens to the StatefulSet. */
-    private static ObjectNode statefulSet(ObjectNames names, Desired desired, ServerFiles files, Shape shape) {
+    /**
+     * Parallel and OnDelete leave all ordering to ensembled. PVCs are retained when the StatefulSet is scaled down or
+     * deleted.
+     */
+    private static ObjectNode buildStatefulSet(ObjectNames names, Desired desired, ServerFiles files, Shape shape) {
         ObjectNode tree = tree(new StatefulSetBuilder()
                 .withMetadata(metadata(names, names.statefulSet(), "server"))
                 .withNewSpec()

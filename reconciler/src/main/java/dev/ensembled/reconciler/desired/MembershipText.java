@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 
-/** A membership in ZooKeeper's format: the dynamic part of a configuration, and the argument of a reconfiguration. */
+/** Formats a membership for ZooKeeper's dynamic configuration file and for the {@code reconfig} command. */
 public final class MembershipText {
     private MembershipText() {}
 
@@ -21,11 +21,11 @@ public final class MembershipText {
         }
         Map<Integer, TreeSet<Integer>> groups = new TreeMap<>();
         Map<Integer, Integer> weights = new TreeMap<>(membership.weights());
-        // ZooKeeper does not read a group or a weight of a server that does not vote.
+        // ZooKeeper ignores the group and weight of a non-voting server.
         weights.keySet().retainAll(membership.voters());
         membership.groups().forEach((voter, group) -> {
             if (membership.voters().contains(voter)) {
-                groups.computeIfAbsent(group, missing -> new TreeSet<>()).add(voter);
+                groups.computeIfAbsent(group, key -> new TreeSet<>()).add(voter);
             }
         });
         groups.forEach((group, voters) -> lines.add("group." + group + "="
@@ -34,10 +34,11 @@ public final class MembershipText {
         return lines;
     }
 
-    /** Returns the line of one member. */
+    /** Returns the configuration line for one member. */
     public static String line(Membership membership, int id, IntFunction<Endpoint> endpoint) {
-        Endpoint open = endpoint.apply(id);
-        return line(id, membership.voters().contains(id), membership.tlsOnly().contains(id) ? open.closed() : open);
+        Endpoint address = endpoint.apply(id);
+        return line(
+                id, membership.voters().contains(id), membership.tlsOnly().contains(id) ? address.closed() : address);
     }
 
     private static String line(int id, boolean voter, Endpoint address) {

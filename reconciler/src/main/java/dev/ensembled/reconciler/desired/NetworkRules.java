@@ -25,60 +25,62 @@ import java.util.stream.Stream;
  * the pod's node, which a policy never blocks.
  */
 record NetworkRules(Desired desired, ServerTls tls) {
-    /** The labels of the daemon's pods in its manifests ({@code k8s/base}), in whatever namespace it runs. */
-    private static final Map<String, String> DAEMON =
+    /** The labels of the daemon's pods, as defined in {@code k8s/base}. They are matched in all namespaces. */
+    private static final Map<String, String> DAEMON_LABELS =
             Map.of("app.kubernetes.io/name", "ensembled", "app.kubernetes.io/component", "daemon");
 
-    /** Returns the policy, if the spec asks for it. */
+    /** Returns the policy, if the spec enables it. */
     Optional<NetworkPolicy> policy(ObjectNames names, ObjectMeta metadata) {
         return Optional.ofNullable(desired.spec().networkPolicy()).map(rules -> new NetworkPolicyBuilder()
                 .withMetadata(metadata)
                 .withNewSpec()
-                .withPodSelector(pods(names.podSelector()))
+                .withPodSelector(labelSelector(names.podSelector()))
                 .withPolicyTypes("Ingress")
-                .withIngress(ingress(names, rules))
+                .withIngress(buildIngressRules(names, rules))
                 .endSpec()
                 .build());
     }
 
-    private List<NetworkPolicyIngressRule> ingress(ObjectNames names, NetworkPolicySpec rules) {
+    private List<NetworkPolicyIngressRule> buildIngressRules(ObjectNames names, NetworkPolicySpec rules) {
         List<NetworkPolicyIngressRule> ingress = new ArrayList<>();
         List<NetworkPolicyPeer> trustedPeers = new ArrayList<>(List.of(
-                podsWith(names.podSelector()),
-                new NetworkPolicyPeerBuilder(podsWith(DAEMON))
+                podPeer(names.podSelector()),
+                new NetworkPolicyPeerBuilder(podPeer(DAEMON_LABELS))
                         .withNamespaceSelector(new LabelSelector())
                         .build()));
         if (desired.spec().backup() != null) {
-            trustedPeers.add(podsWith(Map.of(ObjectNames.DATA_LABEL, names.id().name())));
+            trustedPeers.add(podPeer(Map.of(ObjectNames.DATA_LABEL, names.id().name())));
         }
         ingress.add(new NetworkPolicyIngressRuleBuilder().withFrom(trustedPeers).build());
-        Stream<Integer> secure = tls.client().map(client -> client.port()).stream();
-        ingress.add(rule(
+        Stream<Integer> tlsPorts = tls.client().map(client -> client.port()).stream();
+        ingress.add(buildRule(
                 rules.clients(),
-                Stream.concat(Stream.of(names.ports().client()), secure).toList()));
+                Stream.concat(Stream.of(names.ports().client()), tlsPorts).toList()));
         ServerMetrics.of(desired.spec())
-                .ifPresent(metrics -> ingress.add(rule(rules.metrics(), List.of(metrics.port()))));
+                .ifPresent(metrics -> ingress.add(buildRule(rules.metrics(), List.of(metrics.port()))));
         return ingress;
     }
 
-    private static NetworkPolicyIngressRule rule(List<Peer> from, List<Integer> ports) {
+    private static NetworkPolicyIngressRule buildRule(List<Peer> peers, List<Integer> ports) {
         return new NetworkPolicyIngressRuleBuilder()
-                .withFrom(from.stream().map(NetworkRules::peer).toList())
+                .withFrom(peers.stream().map(NetworkRules::toPolicyPeer).toList())
                 .withPorts(ports.stream()
                         .map(port -> new NetworkPolicyPort(null, new IntOrString(port), "TCP"))
                         .toList())
                 .build();
     }
 
-    private static NetworkPolicyPeer peer(Peer peer) {
+    private static NetworkPolicyPeer toPolicyPeer(Peer peer) {
         return CanonicalJson.MAPPER.convertValue(peer, NetworkPolicyPeer.class);
     }
 
-    private static NetworkPolicyPeer podsWith(Map<String, String> labels) {
-        return new NetworkPolicyPeerBuilder().withPodSelector(pods(labels)).build();
+    private static NetworkPolicyPeer podPeer(Map<String, String> labels) {
+        return new NetworkPolicyPeerBuilder()
+                .withPodSelector(labelSelector(labels))
+                .build();
     }
 
-    private static LabelSelector pods(Map<String, String> labels) {
+    private static LabelSelector labelSelector(Map<String, String> labels) {
         return new LabelSelectorBuilder().withMatchLabels(labels).build();
     }
 }

@@ -130,7 +130,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return id.name() + "-connection";
     }
 
-    /** The pod of a member. Its ordinal is one less than the id, as the Kubernetes ZooKeeper tutorial numbers servers. */
+    /** The name of a member's pod. The ordinal is the id minus one, as in the Kubernetes ZooKeeper tutorial. */
     public String pod(int member) {
         return statefulSet() + "-" + (member - firstId());
     }
@@ -189,9 +189,9 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         if (!podName.startsWith(prefix)) {
             return OptionalInt.empty();
         }
-        String rest = podName.substring(prefix.length());
-        return rest.matches("0|[1-9][0-9]{0,5}")
-                ? OptionalInt.of(Integer.parseInt(rest) + firstId())
+        String ordinal = podName.substring(prefix.length());
+        return ordinal.matches("0|[1-9][0-9]{0,5}")
+                ? OptionalInt.of(Integer.parseInt(ordinal) + firstId())
                 : OptionalInt.empty();
     }
 

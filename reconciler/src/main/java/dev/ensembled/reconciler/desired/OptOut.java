@@ -14,8 +14,9 @@ import java.util.TreeMap;
  */
 public final class OptOut {
     /**
-     * For objects that no repository describes. Argo CD neither prunes them, nor deletes them with an application, nor
-     * reports the application as out of sync because of them; Flux neither prunes nor applies them.
+     * The annotations for objects that are not defined in any repository. Argo CD does not prune these objects, delete
+     * them with an application, or report the application as out of sync because of them. Flux does not prune or apply
+     * them.
      */
     public static final SortedMap<String, String> OF_OBJECTS = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
             "argocd.argoproj.io/sync-options", "Prune=false,Delete=false",
@@ -24,10 +25,10 @@ public final class OptOut {
             "kustomize.toolkit.fluxcd.io/reconcile", "disabled")));
 
     /**
-     * For the ZooKeeperEnsemble while ensembled's Git source writes it. Flux may still apply the resource; otherwise
-     * the commits of a team that hands the ensemble over to Flux would be ignored.
+     * The annotations for a ZooKeeperEnsemble that is written by ensembled's Git source. Flux may still apply the
+     * resource; otherwise a team that migrates the ensemble to Flux would have its commits ignored.
      */
-    public static final SortedMap<String, String> OF_RESOURCES = resources();
+    public static final SortedMap<String, String> OF_RESOURCES = buildResourceAnnotations();
 
     private OptOut() {}
 
@@ -36,7 +37,7 @@ public final class OptOut {
         return annotations != null && annotations.entrySet().containsAll(OF_OBJECTS.entrySet());
     }
 
-    private static SortedMap<String, String> resources() {
+    private static SortedMap<String, String> buildResourceAnnotations() {
         SortedMap<String, String> annotations = new TreeMap<>(OF_OBJECTS);
         annotations.remove("kustomize.toolkit.fluxcd.io/reconcile");
         return Collections.unmodifiableSortedMap(annotations);

@@ -42,30 +42,30 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
 
     ObjectNode tree() {
         String flags = memory().flags();
-        ObjectNode owned = tree(owned());
-        ObjectNode users = tree(desired.spec().podTemplate());
-        removeOwnedFields(users);
-        SidecarDefaults.putInto(users, names());
-        ObjectNode defaults = tree(defaults());
+        ObjectNode ownedFields = tree(ownedTemplate());
+        ObjectNode userTemplate = tree(desired.spec().podTemplate());
+        removeOwnedFields(userTemplate);
+        SidecarDefaults.applyTo(userTemplate, names());
+        ObjectNode defaults = tree(defaultTemplate());
         desired.spec().podTemplateUnset().forEach(path -> TemplatePath.of(path).removeFrom(defaults));
-        ObjectNode merged = TemplateMerge.over(TemplateMerge.over(defaults, users), owned);
-        // TLS and users have aspects of their own
+        ObjectNode mergedTemplate = TemplateMerge.merge(TemplateMerge.merge(defaults, userTemplate), ownedFields);
+        // TLS and SASL users have their own aspects, so they are excluded from the config digest.
         boolean hasOwnAspects = shape.tls().isUsed() || shape.users().used();
         String configDigest = hasOwnAspects
                 ? ServerFiles.of(desired, ServerTls.NONE, SaslUsers.NONE).digest()
                 : files.digest();
-        annotate(merged, Aspects.annotations(merged, configDigest, flags, fingerprint()));
-        shape.log().markIn(merged);
-        return shape.users().in(shape.tls().in(merged, names()), names());
+        annotate(mergedTemplate, Aspects.annotations(mergedTemplate, configDigest, flags, fingerprint()));
+        shape.log().addAspectTo(mergedTemplate);
+        return shape.users().applyTo(shape.tls().applyTo(mergedTemplate, names()), names());
     }
 
-    /** Returns the container of the server in a template. */
+    /** Returns the server container of a template. */
     static ObjectNode server(JsonNode template) {
-        return entry(template.path("spec").path("containers"), "name", SERVER);
+        return findElement(template.path("spec").path("containers"), "name", SERVER);
     }
 
     /** Returns the element of a list whose key has this value; a detached empty object if there is none. */
-    static ObjectNode entry(JsonNode list, String key, String value) {
+    static ObjectNode findElement(JsonNode list, String key, String value) {
         for (JsonNode element : list) {
             if (value.equals(element.path(key).asText())) {
                 return (ObjectNode) element;
@@ -79,7 +79,7 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
      * user ids. Service links are off, because in a namespace with thousands of Services every script in the pod would
      * inherit their variables.
      */
-    private PodTemplateSpec defaults() {
+    private PodTemplateSpec defaultTemplate() {
         Map<String, String> selector = names().podSelector();
         Spreading spreading = new Spreading(desired.spec().placement(), selector);
         return new PodTemplateSpecBuilder()
@@ -123,7 +123,7 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
                 .build();
     }
 
-    private PodTemplateSpec owned() {
+    private PodTemplateSpec ownedTemplate() {
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
                 .withLabels(names().podLabels())
@@ -167,52 +167,53 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
     }
 
     /**
-     * Probes every second while a server starts, because the rollout waits for it. It never fails permanently, because
-     * the kubelet would then restart the server.
+     * Probes every second while a server is starting, because the rollout is waiting for it. The probe never fails
+     * permanently, because the kubelet would then restart the server.
      */
     private static Probe startupProbe() {
         return probe(1, Integer.MAX_VALUE);
     }
 
     /**
-     * Probes less often, because each probe starts a process in the container. A server that exits shows in the
+     * Probes less often, because each probe starts a process in the container. A server exit is visible in the
      * container status anyway.
      */
     private static Probe readinessProbe() {
         return probe(4, 2);
     }
 
-    private static Probe probe(int periodSeconds, int failures) {
+    private static Probe probe(int periodSeconds, int failureThreshold) {
         return new ProbeBuilder()
                 .withNewExec()
                 .withCommand("/bin/bash", PodVolumes.SCRIPTS + "/ready.sh")
                 .endExec()
                 .withPeriodSeconds(periodSeconds)
                 .withTimeoutSeconds(3)
-                .withFailureThreshold(failures)
+                .withFailureThreshold(failureThreshold)
                 .build();
     }
 
     /** Removes the user's fields that a merge would combine with ensembled's own fields instead of replacing them. */
-    private void removeOwnedFields(ObjectNode users) {
-        ObjectNode server = server(users);
+    private void removeOwnedFields(ObjectNode userTemplate) {
+        ObjectNode server = server(userTemplate);
         server.remove(List.of("command", "args", "readinessProbe", "livenessProbe", "startupProbe"));
-        remove(server.path("env"), "name", List.of(FLAGS, IDENTITY));
-        remove(
+        removeElements(server.path("env"), "name", List.of(FLAGS, IDENTITY));
+        removeElements(
                 server.path("volumeMounts"),
                 "mountPath",
                 volumes().mounts().stream().map(VolumeMount::getMountPath).toList());
-        remove(users.path("spec").path("volumes"), "name", volumes().names());
-        remove(
+        removeElements(
+                userTemplate.path("spec").path("volumes"), "name", volumes().names());
+        removeElements(
                 server.path("ports"),
                 "containerPort",
                 ports().stream().map(port -> "" + port.getContainerPort()).toList());
-        if (users.get("spec") instanceof ObjectNode spec) {
+        if (userTemplate.get("spec") instanceof ObjectNode spec) {
             spec.remove(List.of("hostname", "subdomain", "restartPolicy"));
         }
     }
 
-    private static void remove(JsonNode list, String key, List<String> values) {
+    private static void removeElements(JsonNode list, String key, List<String> values) {
         for (var elements = list.elements(); elements.hasNext(); ) {
             if (values.contains(elements.next().path(key).asText())) {
                 elements.remove();

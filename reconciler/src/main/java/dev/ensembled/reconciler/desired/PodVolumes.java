@@ -38,14 +38,14 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
 
     /** Returns all mounts. A transaction log without its own volume shares the data volume. */
     List<VolumeMount> mounts() {
-        List<VolumeMount> mounts =
-                new ArrayList<>(ensemble.adopted().map(PodVolumes::adopted).orElseGet(this::defaultMounts));
+        List<VolumeMount> mounts = new ArrayList<>(
+                ensemble.adopted().map(PodVolumes::adoptedMounts).orElseGet(this::defaultMounts));
         SCRATCH.forEach(name -> mounts.add(mount(name, "/" + name, null)));
         mounts.addAll(List.of(
-                readOnly(CONFIG, SCRIPTS),
-                readOnly(START_PERMIT, "/ensembled-start-permit"),
-                readOnly(SIZES, "/ensembled-sizes"),
-                readOnly(SUPER, "/ensembled-super")));
+                readOnlyMount(CONFIG, SCRIPTS),
+                readOnlyMount(START_PERMIT, "/ensembled-start-permit"),
+                readOnlyMount(SIZES, "/ensembled-sizes"),
+                readOnlyMount(SUPER, "/ensembled-super")));
         return mounts;
     }
 
@@ -60,7 +60,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         };
     }
 
-    private static List<VolumeMount> adopted(AdoptSpec layout) {
+    private static List<VolumeMount> adoptedMounts(AdoptSpec layout) {
         return Stream.of(
                         Optional.of(mount(layout.data(), DATA_DIRECTORY)),
                         Optional.ofNullable(layout.log()).map(log -> mount(log, LOG_DIRECTORY)))
@@ -76,9 +76,9 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
      * Returns the server's transaction log directory. ZooKeeper rejects one directory that is mounted under two paths.
      */
     static String logDirectory(ObjectNames ensemble) {
-        boolean shared =
+        boolean isShared =
                 ensemble.adopted().filter(layout -> layout.log() == null).isPresent();
-        return shared ? DATA_DIRECTORY : LOG_DIRECTORY;
+        return isShared ? DATA_DIRECTORY : LOG_DIRECTORY;
     }
 
     /** Returns all volumes except the member's PVCs. */
@@ -141,7 +141,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
                 .build();
     }
 
-    private static VolumeMount readOnly(String volume, String path) {
+    private static VolumeMount readOnlyMount(String volume, String path) {
         return new VolumeMountBuilder()
                 .withName(volume)
                 .withMountPath(path)

@@ -13,13 +13,13 @@ import java.util.Optional;
  * communicate, so turning TLS on or off takes three rolling restarts, one for each step between adjacent modes.
  */
 public enum QuorumTls {
-    /** Without TLS. */
+    /** Uses only plaintext. */
     OFF(false, true, false),
     /** Connects without TLS, and accepts both. */
     ALLOWED(false, true, true),
     /** Connects with TLS, and accepts both. */
     PREFERRED(true, true, true),
-    /** With TLS. */
+    /** Uses only TLS. */
     REQUIRED(true, false, true);
 
     /** The aspect that records a revision's mode and a fingerprint of its certificates; absent for {@link #OFF}. */
@@ -37,10 +37,10 @@ public enum QuorumTls {
         this.acceptsTls = acceptsTls;
     }
 
-    /** The mode of one server, and whether it serves. */
+    /** The mode of one server, and whether it is serving. */
     public record Peer(QuorumTls mode, boolean serves) {}
 
-    /** Returns the mode that a spec asks for. */
+    /** Returns the desired mode for a spec. */
     public static QuorumTls of(EnsembleSpec spec) {
         return spec.tls().quorum() ? REQUIRED : OFF;
     }
@@ -75,43 +75,46 @@ public enum QuorumTls {
     }
 
     /**
-     * Returns the mode for newly started servers. It advances one step towards the desired mode once all servers serve
-     * in this mode. It returns to the previous mode immediately if some servers are still in that mode.
+     * Returns the mode for newly started servers. It advances one step towards the desired mode once all servers are
+     * serving in this mode. It returns to the previous mode immediately if some servers are still in that mode.
      *
-     * @param peers all servers that exist
-     * @param expected how many servers there should be
+     * @param peers all existing servers
+     * @param expectedCount the expected number of servers
      */
-    public QuorumTls next(Collection<Peer> peers, int expected, QuorumTls desired) {
-        QuorumTls next = towards(desired);
-        boolean compatible = peers.stream().map(Peer::mode).allMatch(next::understands);
-        boolean allServing = peers.size() >= expected && peers.stream().allMatch(Peer::serves);
-        boolean isReturn = peers.stream().map(Peer::mode).anyMatch(next::equals);
-        return compatible && (allServing || isReturn) ? next : this;
+    public QuorumTls next(Collection<Peer> peers, int expectedCount, QuorumTls desired) {
+        QuorumTls next = stepTowards(desired);
+        boolean isCompatible = peers.stream().map(Peer::mode).allMatch(next::understands);
+        boolean areAllServing = peers.size() >= expectedCount && peers.stream().allMatch(Peer::serves);
+        boolean isRevert = peers.stream().map(Peer::mode).anyMatch(next::equals);
+        return isCompatible && (areAllServing || isRevert) ? next : this;
     }
 
     /**
      * Returns the mode for newly started servers, as {@link #next} does.
      *
-     * @param applied the last applied mode; if empty, the mode is derived from the existing servers
+     * @param appliedMode the last applied mode; if empty, the mode is derived from the existing servers
      */
-    public static QuorumTls now(Optional<QuorumTls> applied, Collection<Peer> peers, int expected, QuorumTls desired) {
-        return applied.map(mode -> mode.next(peers, expected, desired)).orElseGet(() -> closest(peers, desired));
+    public static QuorumTls now(
+            Optional<QuorumTls> appliedMode, Collection<Peer> peers, int expectedCount, QuorumTls desired) {
+        return appliedMode
+                .map(mode -> mode.next(peers, expectedCount, desired))
+                .orElseGet(() -> closest(peers, desired));
     }
 
     /** Returns the servers' mode that is closest to the desired one, or the desired mode if there are no servers. */
     public static QuorumTls closest(Collection<Peer> peers, QuorumTls desired) {
         return peers.stream()
                 .map(Peer::mode)
-                .min(Comparator.comparingInt(mode -> mode.distance(desired)))
+                .min(Comparator.comparingInt(mode -> mode.distanceTo(desired)))
                 .orElse(desired);
     }
 
-    private int distance(QuorumTls other) {
+    private int distanceTo(QuorumTls other) {
         List<QuorumTls> order = List.of(values());
         return Math.abs(order.indexOf(this) - order.indexOf(other));
     }
 
-    private QuorumTls towards(QuorumTls desired) {
+    private QuorumTls stepTowards(QuorumTls desired) {
         List<QuorumTls> order = List.of(values());
         return order.get(order.indexOf(this) + Integer.signum(desired.compareTo(this)));
     }

@@ -17,7 +17,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The pod template that an ensemble keeps while the spec asks for a new one, together with what its pods need
+ * The pod template that stays in use until a new template is released, together with the objects that its pods need
  * (docs/invariants.md, rule 14). It cannot be derived from the spec, so it is read from the StatefulSet. A ConfigMap
  * holds a copy in case the StatefulSet is edited or deleted.
  *
@@ -44,31 +44,35 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
      */
     public static Optional<ReleasedTemplate> find(
             ObjectNames names,
-            Optional<StatefulSet> set,
+            Optional<StatefulSet> statefulSet,
             List<ConfigMap> configMaps,
             String manager,
             List<String> passwords) {
         Optional<ReleasedTemplate> copy =
-                data(configMaps, names.releasedTemplate()).flatMap(data -> read(data, passwords));
-        if (set.isEmpty()) {
+                findData(configMaps, names.releasedTemplate()).flatMap(data -> parseVerified(data, passwords));
+        if (statefulSet.isEmpty()) {
             return copy;
         }
-        JsonNode live = CanonicalJson.tree(set.get());
-        Map<String, String> aspects = aspects(live.at("/spec/template"));
-        JsonNode applied =
-                FieldOwner.fieldsByManager(live).getOrDefault(manager, live).at("/spec/template");
-        ObjectNode template = (applied.isObject() ? applied : live.at("/spec/template")).deepCopy();
+        JsonNode liveObject = CanonicalJson.tree(statefulSet.get());
+        Map<String, String> aspects = aspects(liveObject.at("/spec/template"));
+        JsonNode appliedTemplate = FieldOwner.fieldsByManager(liveObject)
+                .getOrDefault(manager, liveObject)
+                .at("/spec/template");
+        ObjectNode template =
+                (appliedTemplate.isObject() ? appliedTemplate : liveObject.at("/spec/template")).deepCopy();
         aspects.forEach((aspect, value) -> Aspects.put(template, aspect, value));
-        return copy.filter(found -> found.aspects().equals(aspects))
-                .or(() -> aspects.isEmpty() ? Optional.empty() : Optional.of(of(template, set.get(), configMaps)));
+        return copy.filter(storedCopy -> storedCopy.aspects().equals(aspects))
+                .or(() -> aspects.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(of(template, statefulSet.get(), configMaps)));
     }
 
     /** Combines a pod template with the StatefulSet's claim templates and the files that the template mounts. */
-    public static ReleasedTemplate of(JsonNode template, StatefulSet set, List<ConfigMap> configMaps) {
+    public static ReleasedTemplate of(JsonNode template, StatefulSet statefulSet, List<ConfigMap> configMaps) {
         return new ReleasedTemplate(
                 CanonicalJson.sorted(template),
-                CanonicalJson.tree(set.getSpec().getVolumeClaimTemplates()),
-                data(configMaps, configMap(template)).orElse(Map.of()));
+                CanonicalJson.tree(statefulSet.getSpec().getVolumeClaimTemplates()),
+                findData(configMaps, configMap(template)).orElse(Map.of()));
     }
 
     /**
@@ -87,7 +91,7 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
     }
 
     private static String configMap(JsonNode template) {
-        return PodTemplate.entry(template.at("/spec/volumes"), "name", PodVolumes.CONFIG)
+        return PodTemplate.findElement(template.at("/spec/volumes"), "name", PodVolumes.CONFIG)
                 .at("/configMap/name")
                 .asText();
     }
@@ -106,15 +110,14 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
     }
 
     /** Returns the signed copy as ConfigMap data. */
-    Map<String, String> signed(String password) {
+    Map<String, String> toSignedData(String password) {
         String content = CanonicalJson.tree(this).toString();
-        return Map.of(CONTENT, content, SIGNATURE, signature(content, password));
+        return Map.of(CONTENT, content, SIGNATURE, sign(content, password));
     }
 
-    private static Optional<ReleasedTemplate> read(Map<String, String> data, List<String> passwords) {
+    private static Optional<ReleasedTemplate> parseVerified(Map<String, String> data, List<String> passwords) {
         String content = data.getOrDefault(CONTENT, "");
-        if (passwords.stream()
-                .noneMatch(password -> signature(content, password).equals(data.get(SIGNATURE)))) {
+        if (passwords.stream().noneMatch(password -> sign(content, password).equals(data.get(SIGNATURE)))) {
             return Optional.empty();
         }
         try {
@@ -125,14 +128,14 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
         }
     }
 
-    private static Optional<Map<String, String>> data(List<ConfigMap> configMaps, String name) {
+    private static Optional<Map<String, String>> findData(List<ConfigMap> configMaps, String name) {
         return configMaps.stream()
                 .filter(map -> map.getMetadata().getName().equals(name))
                 .findFirst()
                 .map(ConfigMap::getData);
     }
 
-    private static String signature(String content, String password) {
+    private static String sign(String content, String password) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(("template:" + password).getBytes(StandardCharsets.UTF_8), ALGORITHM));

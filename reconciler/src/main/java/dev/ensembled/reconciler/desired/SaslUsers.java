@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param fingerprint identifies the users and their passwords without disclosing them; empty if they are unknown
  */
 public record SaslUsers(boolean used, String fingerprint) {
-    /** Without any users. */
+    /** SASL users are disabled. */
     static final SaslUsers NONE = new SaslUsers(false, "");
 
     /** The user that ensembled authenticates as when servers require SASL. It has no permissions of its own. */
@@ -31,12 +31,12 @@ public record SaslUsers(boolean used, String fingerprint) {
     private static final String VOLUME = "ensembled-users";
     private static final String PROVIDER = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
 
-    /** Returns what the spec asks for, without a fingerprint. */
+    /** Returns the desired configuration, without a fingerprint. */
     public static SaslUsers of(Desired desired) {
         return new SaslUsers(desired.spec().credentials().users(), "");
     }
 
-    /** Returns the fingerprint of the users of a revision; empty if it has none. */
+    /** Returns the fingerprint of a revision's users; empty if it has none. */
     public static Optional<String> fingerprint(Map<String, String> aspects) {
         return Optional.ofNullable(aspects.get(ASPECT)).filter(fingerprint -> !fingerprint.isEmpty());
     }
@@ -60,11 +60,11 @@ public record SaslUsers(boolean used, String fingerprint) {
     }
 
     /** Returns a pod template that also mounts the users. {@code start.sh} converts them to ZooKeeper's format. */
-    ObjectNode in(ObjectNode template, ObjectNames names) {
+    ObjectNode applyTo(ObjectNode template, ObjectNames names) {
         if (!used) {
             return template;
         }
-        ObjectNode result = TemplateMerge.over(
+        ObjectNode result = TemplateMerge.merge(
                 template,
                 CanonicalJson.tree(new PodTemplateSpecBuilder()
                         .withNewSpec()

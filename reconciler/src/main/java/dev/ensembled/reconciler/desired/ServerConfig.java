@@ -15,14 +15,14 @@ import java.util.stream.Stream;
  */
 public record ServerConfig(SortedMap<String, String> settings) {
 
-    /** The key that allows four-letter words. */
+    /** The key that lists the allowed four-letter words. */
     static final String WHITELIST = "4lw.commands.whitelist";
 
     /** The four-letter words that ensembled and its probes use. */
     public static final String FOUR_LETTER_WORDS = "conf,mntr,ruok,srvr";
 
-    /** Defaults that shorten outages; docs/decisions/0039-election-settings.md has the reasons. */
-    private static final Map<String, String> AVAILABILITY = Map.of(
+    /** Defaults that shorten outages. See docs/decisions/0039-election-settings.md for the rationale. */
+    private static final Map<String, String> AVAILABILITY_DEFAULTS = Map.of(
             // A follower tries the new leader's port five times. With this delay, the leader may open it 1.6 s late.
             "leaderConnectDelayDuringRetryMs", "400",
             // A leader whose voters have given up on it starts a new election, instead of waiting for initLimit.
@@ -41,14 +41,14 @@ public record ServerConfig(SortedMap<String, String> settings) {
     }
 
     /**
-     * The part of the configuration that the platform decides.
+     * The platform-specific part of the configuration.
      *
      * @param settings keys that depend on the platform, such as dataDir and dynamicConfigFile; they override defaults
-     * @param endpoint returns where the server with an id is found
+     * @param endpoint maps a server id to its endpoint
      */
     public record Layout(Map<String, String> settings, IntFunction<Endpoint> endpoint) {}
 
-    /** Where peers and clients find one server. */
+    /** The addresses and ports of one server. */
     public record Endpoint(String host, int quorumPort, int electionPort, String clientBind, int clientPort) {
         private static final String LOOPBACK = "127.0.0.1";
 
@@ -76,7 +76,7 @@ public record ServerConfig(SortedMap<String, String> settings) {
         // A new leader's name may still resolve to its old address. By default ZooKeeper retries that address for all
         // of initLimit before it resolves the name again, and initLimit must be long enough for the data transfer.
         settings.put("connectToLearnerMasterLimit", "3");
-        AVAILABILITY.entrySet().stream()
+        AVAILABILITY_DEFAULTS.entrySet().stream()
                 .filter(setting -> !isSetByJvmOption(desired, setting.getKey()))
                 .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
         settings.put("autopurge.snapRetainCount", "3");
@@ -106,9 +106,9 @@ public record ServerConfig(SortedMap<String, String> settings) {
     }
 
     /** Adds settings, overriding existing ones. The lists of four-letter words are merged instead. */
-    public static void putAll(Map<String, String> settings, Map<String, String> added) {
-        added.forEach((key, value) -> settings.merge(
-                key, value, (existing, next) -> key.equals(WHITELIST) ? mergeWords(existing, next) : next));
+    public static void putAll(Map<String, String> settings, Map<String, String> newSettings) {
+        newSettings.forEach((key, value) -> settings.merge(
+                key, value, (oldValue, newValue) -> key.equals(WHITELIST) ? mergeWords(oldValue, newValue) : newValue));
     }
 
     private static String mergeWords(String first, String second) {
@@ -124,13 +124,15 @@ public record ServerConfig(SortedMap<String, String> settings) {
     public String zooCfg() {
         StringBuilder text = new StringBuilder();
         settings.forEach((key, value) ->
-                text.append(key).append('=').append(escaped(value)).append('\n'));
+                text.append(key).append('=').append(escape(value)).append('\n'));
         return text.toString();
     }
 
-    private static String escaped(String value) {
+    private static String escape(String value) {
         StringBuilder ascii = new StringBuilder();
-        value.chars().forEach(unit -> ascii.append(unit < 0x7F ? Character.toString(unit) : "\\u%04X".formatted(unit)));
+        value.chars()
+                .forEach(codeUnit ->
+                        ascii.append(codeUnit < 0x7F ? Character.toString(codeUnit) : "\\u%04X".formatted(codeUnit)));
         return ascii.toString();
     }
 }

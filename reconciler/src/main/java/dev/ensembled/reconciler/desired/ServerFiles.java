@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The files that an ensemble's servers get on Kubernetes, by name. They form one immutable ConfigMap that is named
- * after its digest, so a pod can never start with half of a new configuration.
+ * The configuration files and scripts of an ensemble's servers on Kubernetes, by file name. They form one immutable
+ * ConfigMap that is named after its digest, so a pod can never start with a partially updated configuration.
  */
 record ServerFiles(SortedMap<String, String> texts) {
-    /** Starts a server that has certificates. */
+    /** The start script for servers that use TLS. */
     static final String START_TLS = "start-tls.sh";
     /**
      * The membership for the first start after an adoption, because the previous owner did not store one on the
@@ -31,30 +31,30 @@ record ServerFiles(SortedMap<String, String> texts) {
     private static final List<String> RESOURCES =
             List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh", "ready.sh", "logback.xml");
 
-    /** Manifests are rendered many times in each rollout. */
-    private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
+    /** Caches the scripts, because the manifests are rendered many times in each rollout. */
+    private static final Map<String, String> SCRIPT_CACHE = new ConcurrentHashMap<>();
 
     static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
         ObjectNames names = ObjectNames.of(desired);
-        ServerConfig config = ServerConfig.of(desired, layout(names, tls, users));
-        SortedMap<String, String> texts = new TreeMap<>();
-        texts.put("zoo.cfg", config.zooCfg());
-        names.adopted().ifPresent(adopted -> texts.put(ADOPTED_MEMBERSHIP, membership(adopted, names)));
+        ServerConfig config = ServerConfig.of(desired, buildLayout(names, tls, users));
+        SortedMap<String, String> files = new TreeMap<>();
+        files.put("zoo.cfg", config.zooCfg());
+        names.adopted().ifPresent(adoptSpec -> files.put(ADOPTED_MEMBERSHIP, formatMembership(adoptSpec, names)));
         for (String name : RESOURCES) {
-            texts.put(name, SCRIPTS.computeIfAbsent(name, ServerFiles::resource));
+            files.put(name, SCRIPT_CACHE.computeIfAbsent(name, ServerFiles::readResource));
         }
         if (tls.isUsed()) {
-            texts.put(START_TLS, SCRIPTS.computeIfAbsent(START_TLS, ServerFiles::resource));
+            files.put(START_TLS, SCRIPT_CACHE.computeIfAbsent(START_TLS, ServerFiles::readResource));
         }
-        return new ServerFiles(texts);
+        return new ServerFiles(files);
     }
 
     /** The first dynamic membership of an adopted ensemble. Its version is 0, so any committed membership replaces it. */
-    private static String membership(AdoptSpec adopted, ObjectNames names) {
-        Membership members = Membership.ofFirst(adopted.firstId(), adopted.voters(), adopted.observers());
+    private static String formatMembership(AdoptSpec adoptSpec, ObjectNames names) {
+        Membership members = Membership.ofFirst(adoptSpec.firstId(), adoptSpec.voters(), adoptSpec.observers());
         List<String> lines = new ArrayList<>(MembershipText.lines(members, names::endpoint));
-        if (adopted.votes() != null) {
-            lines.addAll(adopted.votes());
+        if (adoptSpec.votes() != null) {
+            lines.addAll(adoptSpec.votes());
         }
         return String.join("\n", lines) + "\n";
     }
@@ -67,7 +67,7 @@ record ServerFiles(SortedMap<String, String> texts) {
      * Servers listen on all interfaces, because after a restart their DNS name may still resolve to the previous pod's
      * address. They retry binding the election port indefinitely, because the name may not resolve yet.
      */
-    private static Layout layout(ObjectNames names, ServerTls tls, SaslUsers users) {
+    private static Layout buildLayout(ObjectNames names, ServerTls tls, SaslUsers users) {
         Map<String, String> settings = new HashMap<>(tls.settings(CertificateUse::directory));
         settings.putAll(users.settings());
         settings.put("dataDir", PodVolumes.DATA_DIRECTORY);
@@ -77,7 +77,7 @@ record ServerFiles(SortedMap<String, String> texts) {
         return new Layout(settings, names::endpoint);
     }
 
-    private static String resource(String name) {
+    private static String readResource(String name) {
         try (InputStream stream = ServerFiles.class.getResourceAsStream(name)) {
             if (stream == null) {
                 throw new IllegalStateException("not on the class path: " + name);

@@ -14,9 +14,9 @@ public record ServerMemory(Jvm jvm) {
     public static final String FLAGS = "SERVER_JVMFLAGS";
 
     /**
-     * Returns the flags; a later flag overrides an earlier one. A server that runs out of memory exits immediately and
-     * reports it, instead of running half broken. DNS answers are cached for only one second, because a restarted pod
-     * has a new address and the JVM would otherwise keep the old one for 30 s.
+     * Returns the JVM flags; a later flag overrides an earlier one. A server that runs out of memory exits immediately
+     * and reports the error, instead of continuing in a broken state. DNS results are cached for only one second,
+     * because a restarted pod has a new address and the JVM would otherwise keep the old one for 30 s.
      */
     String flags() {
         int heap = ContainerMemory.heapMiB(jvm.heap());

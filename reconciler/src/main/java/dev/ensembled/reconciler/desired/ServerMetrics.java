@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the servers export ZooKeeper's own metrics if the spec enables them. Prometheus discovers the servers by the port
- * name (with a PodMonitor) or by pod annotations.
+ * The configuration for exporting ZooKeeper's own metrics, if the spec enables them. Prometheus discovers the servers
+ * by the port name (with a PodMonitor) or by pod annotations.
  *
- * @param port the port at which each server answers {@code GET /metrics}
+ * @param port the port on which each server serves {@code GET /metrics}
  */
 record ServerMetrics(int port) {
     /** The name of the container's port. */

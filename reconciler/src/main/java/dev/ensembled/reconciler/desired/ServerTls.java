@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *     reload it. A use may have no entry.
  */
 public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<CertificateUse, String> restartedFor) {
-    /** Without any TLS. */
+    /** TLS is disabled. */
     public static final ServerTls NONE = new ServerTls(Optional.empty(), QuorumTls.OFF, Map.of());
 
     /** The name of the TLS client port, in the container and in the Services. */
@@ -37,7 +37,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
         restartedFor = Map.copyOf(restartedFor);
     }
 
-    /** Returns what the spec asks for, without certificates. */
+    /** Returns the desired TLS configuration, without certificate fingerprints. */
     public static ServerTls of(Desired desired) {
         // The membership decides whether the plaintext port stays open, so closing it needs no restart.
         Optional<ClientTls> port = Optional.ofNullable(desired.spec().tls().client())
@@ -72,7 +72,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
         Map<String, String> settings = new HashMap<>();
         if (uses(CertificateUse.QUORUM)) {
             settings.putAll(quorum.settings());
-            put(settings, CertificateUse.QUORUM, stores, true);
+            putStoreLocations(settings, CertificateUse.QUORUM, stores, true);
             // A reverse lookup of a connecting peer's address often returns a different name (ZOOKEEPER-4790).
             settings.put(CertificateUse.QUORUM.setting("hostnameVerification"), "false");
             settings.put("sslQuorumReloadCertFiles", "true");
@@ -84,7 +84,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
             settings.put("client.certReload", "true");
             // Shows which clients are still connected to the plaintext port.
             settings.put(ServerConfig.WHITELIST, "cons");
-            put(settings, CertificateUse.CLIENT, stores, authenticates(port));
+            putStoreLocations(settings, CertificateUse.CLIENT, stores, isAuthenticationEnabled(port));
             settings.put(
                     CertificateUse.CLIENT.setting("clientAuth"),
                     port.authentication().name().toLowerCase(Locale.ROOT));
@@ -95,25 +95,25 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
     /** Whether the servers verify peer certificates for this use, in addition to presenting their own. */
     public boolean accepts(CertificateUse use) {
         return use == CertificateUse.QUORUM
-                || client.filter(ServerTls::authenticates).isPresent();
+                || client.filter(ServerTls::isAuthenticationEnabled).isPresent();
     }
 
-    private static boolean authenticates(ClientTls port) {
+    private static boolean isAuthenticationEnabled(ClientTls port) {
         return port.authentication() != Authentication.None;
     }
 
-    private static void put(
+    private static void putStoreLocations(
             Map<String, String> settings,
             CertificateUse use,
             Function<CertificateUse, String> stores,
-            boolean authenticates) {
+            boolean needsTrustStore) {
         settings.put(use.setting("keyStore.location"), stores.apply(use) + "/" + CertificateUse.KEY_STORE);
-        if (authenticates) {
+        if (needsTrustStore) {
             settings.put(use.setting("trustStore.location"), stores.apply(use) + "/" + CertificateUse.TRUST_STORE);
         }
     }
 
-    /** Returns the aspects of a revision with this TLS, by name; empty without TLS. */
+    /** Returns the aspects of a revision with this TLS configuration, by name; empty without TLS. */
     public Map<String, String> aspects() {
         return Arrays.stream(CertificateUse.values())
                 .filter(this::uses)
@@ -121,29 +121,30 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
     }
 
     /** Returns the pod template with the certificates, the TLS port and the aspects added. */
-    ObjectNode in(ObjectNode template, ObjectNames names) {
+    ObjectNode applyTo(ObjectNode template, ObjectNames names) {
         ObjectNode result = template;
         for (CertificateUse use : CertificateUse.values()) {
             if (uses(use)) {
-                result = use.mountedIn(result, names);
+                result = use.addMountTo(result, names);
                 Aspects.put(result, use.aspect(), aspect(use));
             }
         }
         if (isUsed()) {
-            result = TemplateMerge.over(result, CanonicalJson.tree(withStores()));
+            result = TemplateMerge.merge(result, CanonicalJson.tree(buildStoresOverlay()));
         }
         return client.isPresent() ? withPort(result, client.get().port()) : result;
     }
 
     private String aspect(CertificateUse use) {
-        Optional<String> part = Optional.ofNullable(restartedFor.get(use)).map(Digest::of);
+        Optional<String> certificateDigest =
+                Optional.ofNullable(restartedFor.get(use)).map(Digest::of);
         return switch (use) {
-            case QUORUM -> quorum.aspect(part.orElseGet(() -> Digest.of("")));
-            case CLIENT -> Digest.of(client.toString(), part.orElse(""));
+            case QUORUM -> quorum.aspect(certificateDigest.orElseGet(() -> Digest.of("")));
+            case CLIENT -> Digest.of(client.toString(), certificateDigest.orElse(""));
         };
     }
 
-    private static PodTemplateSpec withStores() {
+    private static PodTemplateSpec buildStoresOverlay() {
         String volume = "ensembled-stores";
         return new PodTemplateSpecBuilder()
                 .withNewSpec()
@@ -167,7 +168,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
     }
 
     private static ObjectNode withPort(ObjectNode template, int number) {
-        return TemplateMerge.over(
+        return TemplateMerge.merge(
                 template,
                 CanonicalJson.tree(new PodTemplateSpecBuilder()
                         .withNewSpec()

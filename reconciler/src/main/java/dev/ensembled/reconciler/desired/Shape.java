@@ -31,7 +31,7 @@ public record Shape(
     }
 
     /**
-     * What a claim template requests.
+     * The storage that a claim template requests.
      *
      * @param storageClass null for the cluster's default
      * @param labels the labels of the PVCs
@@ -52,7 +52,7 @@ public record Shape(
         this(replicas, claims, credentials, log, ServerTls.NONE, SaslUsers.NONE, Integer.MAX_VALUE);
     }
 
-    /** Returns the shape with all replicas, the volumes and the TLS that the spec asks for. */
+    /** Returns the final shape, with the desired replicas, volumes and TLS configuration. */
     public static Shape of(Desired desired) {
         return new Shape(
                 desired.members().size(),
@@ -65,21 +65,21 @@ public record Shape(
     }
 
     /** Returns a copy with a different number of replicas. */
-    public Shape withReplicaCount(int number) {
-        return new Shape(number, claims, credentials, log, tls, users, tolerated);
+    public Shape withReplicaCount(int replicaCount) {
+        return new Shape(replicaCount, claims, credentials, log, tls, users, tolerated);
     }
 
-    /** Returns this shape with the volumes that the spec asks for. */
+    /** Returns a copy with the desired volumes. */
     public Shape withWantedVolumes(Desired desired) {
         return new Shape(replicas, Map.of(), credentials, LogVolume.of(desired), tls, users, tolerated);
     }
 
-    public Shape with(ServerTls other) {
-        return new Shape(replicas, claims, credentials, log, other, users, tolerated);
+    public Shape with(ServerTls newTls) {
+        return new Shape(replicas, claims, credentials, log, newTls, users, tolerated);
     }
 
-    public Shape with(SaslUsers others) {
-        return new Shape(replicas, claims, credentials, log, tls, others, tolerated);
+    public Shape with(SaslUsers newUsers) {
+        return new Shape(replicas, claims, credentials, log, tls, newUsers, tolerated);
     }
 
     /** Returns a copy that tolerates the given number of unavailable members. */

@@ -14,16 +14,16 @@ import java.util.TreeSet;
 final class SidecarDefaults {
     private SidecarDefaults() {}
 
-    static void putInto(ObjectNode userTemplate, ObjectNames names) {
+    static void applyTo(ObjectNode userTemplate, ObjectNames names) {
         for (JsonNode container : userTemplate.path("spec").path("initContainers")) {
             if (container.path("securityContext") instanceof ObjectNode context
                     && context.path("runAsUser").asText().equals("0")
-                    && writesToAny(container, List.of(names.dataClaim(), names.logClaim()))) {
-                allowChangeOfOwner(context);
+                    && hasWritableMount(container, List.of(names.dataClaim(), names.logClaim()))) {
+                allowChown(context);
             }
         }
-        for (String list : List.of("containers", "initContainers")) {
-            for (JsonNode container : userTemplate.path("spec").path(list)) {
+        for (String fieldName : List.of("containers", "initContainers")) {
+            for (JsonNode container : userTemplate.path("spec").path(fieldName)) {
                 if (container instanceof ObjectNode object
                         && !PodTemplate.SERVER.equals(object.path("name").asText())) {
                     restrict(object.withObject("/securityContext"));
@@ -32,7 +32,7 @@ final class SidecarDefaults {
         }
     }
 
-    private static boolean writesToAny(JsonNode container, List<String> volumes) {
+    private static boolean hasWritableMount(JsonNode container, List<String> volumes) {
         for (JsonNode mount : container.path("volumeMounts")) {
             if (volumes.contains(mount.path("name").asText())
                     && !mount.path("readOnly").asBoolean()) {
@@ -43,17 +43,18 @@ final class SidecarDefaults {
     }
 
     /**
-     * The usual chown init container relies on defaults that the servers' pods do not have. CHOWN alone works only
-     * once: after that, root cannot enter private directories such as lost+found.
+     * Allows a typical init container to run chown, which the pod's security defaults would prevent. The CHOWN
+     * capability alone works only on the first run: after that, root cannot enter private directories such as
+     * lost+found.
      */
-    private static void allowChangeOfOwner(ObjectNode context) {
+    private static void allowChown(ObjectNode context) {
         if (!context.has("runAsNonRoot")) {
             context.put("runAsNonRoot", false);
         }
         if (!context.path("capabilities").has("drop")) {
-            Set<String> added = new TreeSet<>(Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER"));
-            context.path("capabilities").path("add").forEach(capability -> added.add(capability.asText()));
-            added.forEach(context.withObject("/capabilities").putArray("add")::add);
+            Set<String> capabilities = new TreeSet<>(Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER"));
+            context.path("capabilities").path("add").forEach(capability -> capabilities.add(capability.asText()));
+            capabilities.forEach(context.withObject("/capabilities").putArray("add")::add);
         }
     }
 
@@ -62,12 +63,12 @@ final class SidecarDefaults {
      * CAP_SYS_ADMIN.
      */
     private static void restrict(ObjectNode context) {
-        boolean privileged = context.path("privileged").asBoolean()
+        boolean isPrivileged = context.path("privileged").asBoolean()
                 || context.path("capabilities").path("add").toString().contains("SYS_ADMIN");
-        if (!privileged && !context.has("allowPrivilegeEscalation")) {
+        if (!isPrivileged && !context.has("allowPrivilegeEscalation")) {
             context.put("allowPrivilegeEscalation", false);
         }
-        if (!privileged && !context.path("capabilities").has("drop")) {
+        if (!isPrivileged && !context.path("capabilities").has("drop")) {
             context.withObject("/capabilities").putArray("drop").add("ALL");
         }
     }

@@ -14,31 +14,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How servers are spread. Hosts use anti-affinity, because two servers should never share a host, even if that would
- * balance the load. Wider domains such as zones use even spreading, because there may be fewer of them than servers.
+ * Builds the scheduling constraints that spread the servers. Hosts use anti-affinity, because two servers should never
+ * share a host, even if that would balance the load. Larger domains such as zones use topology spread constraints,
+ * because there may be fewer domains than servers.
  */
 record Spreading(Placement placement, Map<String, String> selector) {
-    private static final String HOST = "kubernetes.io/hostname";
+    private static final String HOSTNAME_LABEL = "kubernetes.io/hostname";
 
     Optional<Affinity> affinity() {
-        if (!placement.spreadBy().contains(HOST)) {
+        if (!placement.spreadBy().contains(HOSTNAME_LABEL)) {
             return Optional.empty();
         }
-        PodAffinityTerm separateHosts = new PodAffinityTermBuilder()
-                .withTopologyKey(HOST)
-                .withLabelSelector(pods())
+        PodAffinityTerm hostTerm = new PodAffinityTermBuilder()
+                .withTopologyKey(HOSTNAME_LABEL)
+                .withLabelSelector(podSelector())
                 .build();
         AffinityBuilder affinity = new AffinityBuilder();
         return Optional.of(
                 placement.required()
                         ? affinity.withNewPodAntiAffinity()
-                                .withRequiredDuringSchedulingIgnoredDuringExecution(separateHosts)
+                                .withRequiredDuringSchedulingIgnoredDuringExecution(hostTerm)
                                 .endPodAntiAffinity()
                                 .build()
                         : affinity.withNewPodAntiAffinity()
                                 .addNewPreferredDuringSchedulingIgnoredDuringExecution()
                                 .withWeight(100)
-                                .withPodAffinityTerm(separateHosts)
+                                .withPodAffinityTerm(hostTerm)
                                 .endPreferredDuringSchedulingIgnoredDuringExecution()
                                 .endPodAntiAffinity()
                                 .build());
@@ -46,17 +47,17 @@ record Spreading(Placement placement, Map<String, String> selector) {
 
     List<TopologySpreadConstraint> constraints() {
         return placement.spreadBy().stream()
-                .filter(key -> !key.equals(HOST))
+                .filter(key -> !key.equals(HOSTNAME_LABEL))
                 .map(key -> new TopologySpreadConstraintBuilder()
                         .withMaxSkew(1)
                         .withTopologyKey(key)
                         .withWhenUnsatisfiable(placement.required() ? "DoNotSchedule" : "ScheduleAnyway")
-                        .withLabelSelector(pods())
+                        .withLabelSelector(podSelector())
                         .build())
                 .toList();
     }
 
-    private LabelSelector pods() {
+    private LabelSelector podSelector() {
         return new LabelSelectorBuilder().withMatchLabels(selector).build();
     }
 }

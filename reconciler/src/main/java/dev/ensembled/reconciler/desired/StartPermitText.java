@@ -17,7 +17,7 @@ import java.util.function.IntFunction;
  * permit also works in pods whose older script does not check it.
  */
 public final class StartPermitText {
-    /** The annotation of a pod that contains its start permit. */
+    /** The pod annotation that contains the start permit. */
     public static final String KEY = "ensembled.dev/start-permit";
 
     /** The variable from which {@code start.sh} reads the UID of its pod. */
@@ -28,23 +28,23 @@ public final class StartPermitText {
     /**
      * Returns the value of the annotation.
      *
-     * @param pod the UID of the pod that the permit is valid for
+     * @param podUid the UID of the pod that the permit is valid for
      * @param membership the bootstrap membership, or the committed membership to which a joining member is added as an
      *     observer
      * @param restoredFrom the ensemble that the restored data comes from
      */
     public static String text(
             StartPermit mode,
-            String pod,
+            String podUid,
             int member,
             Membership membership,
             IntFunction<Endpoint> endpoint,
             Optional<String> restoredFrom) {
-        Membership initial = mode == StartPermit.JOIN ? membership.with(member, false) : membership;
+        Membership initialMembership = mode == StartPermit.JOIN ? membership.with(member, false) : membership;
         String source = mode == StartPermit.RESTORE ? " " + restoredFrom.orElse("") : "";
         List<String> lines = new ArrayList<>(List.of(keyword(mode) + source));
-        lines.addAll(MembershipText.lines(initial, endpoint));
-        lines.add(podLine(pod));
+        lines.addAll(MembershipText.lines(initialMembership, endpoint));
+        lines.add(podLine(podUid));
         return String.join("\n", lines) + "\n";
     }
 
@@ -57,22 +57,22 @@ public final class StartPermitText {
      * Returns the permit of the pod with this UID and these annotations, if it has one. A permit that names no pod is
      * ignored, because it may have been copied from a different pod.
      */
-    public static Optional<StartPermit> of(String pod, Map<String, String> annotations) {
+    public static Optional<StartPermit> of(String podUid, Map<String, String> annotations) {
         String text = isIn(annotations) ? annotations.get(KEY) : "";
-        if (text.lines().noneMatch(podLine(pod)::equals)) {
+        if (text.lines().noneMatch(podLine(podUid)::equals)) {
             return Optional.empty();
         }
-        String first = text.lines().findFirst().orElse("").strip();
+        String firstLine = text.lines().findFirst().orElse("").strip();
         for (StartPermit mode : StartPermit.values()) {
-            if (keyword(mode).equals(first.split(" ", 2)[0])) {
+            if (keyword(mode).equals(firstLine.split(" ", 2)[0])) {
                 return Optional.of(mode);
             }
         }
         return Optional.empty();
     }
 
-    private static String podLine(String pod) {
-        return "# pod " + pod;
+    private static String podLine(String podUid) {
+        return "# pod " + podUid;
     }
 
     private static String keyword(StartPermit mode) {

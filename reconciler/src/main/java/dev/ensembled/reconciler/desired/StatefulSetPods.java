@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The pods and PVCs of a StatefulSet, as the StatefulSet controller of Kubernetes creates them. */
+/** Builds the pods and PVCs of a StatefulSet in the same way as the Kubernetes StatefulSet controller. */
 public record StatefulSetPods(StatefulSet set) {
 
     /** The label with the name of the ControllerRevision from which a pod was created. */
@@ -33,7 +33,7 @@ public record StatefulSetPods(StatefulSet set) {
                 .withNamespace(set.getMetadata().getNamespace())
                 .addToLabels("statefulset.kubernetes.io/pod-name", name)
                 .addToLabels("apps.kubernetes.io/pod-index", name.substring(name.lastIndexOf('-') + 1))
-                // Without blockOwnerDeletion, which needs a permission on the StatefulSet's finalizers on OpenShift.
+                // Omit blockOwnerDeletion, because on OpenShift it requires permission on the StatefulSet's finalizers.
                 .addNewOwnerReference()
                 .withApiVersion(set.getApiVersion())
                 .withKind(set.getKind())

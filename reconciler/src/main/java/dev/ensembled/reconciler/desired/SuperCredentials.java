@@ -22,10 +22,10 @@ public record SuperCredentials(SuperPassword password, Optional<SuperPassword> p
      * Returns credentials with a new password if the requested rotation is higher than the current one; otherwise
      * returns this.
      */
-    public SuperCredentials rotatedTo(int requested) {
-        return rotation >= requested
+    public SuperCredentials rotatedTo(int requestedRotation) {
+        return rotation >= requestedRotation
                 ? this
-                : new SuperCredentials(SuperPassword.random(), Optional.of(password), requested);
+                : new SuperCredentials(SuperPassword.random(), Optional.of(password), requestedRotation);
     }
 
     /** Returns the passwords that a server may accept, the newest first. */

@@ -14,7 +14,7 @@ import java.util.Set;
  * replaced.
  */
 final class TemplateMerge {
-    private static final Map<String, String> KEYS = Map.ofEntries(
+    private static final Map<String, String> MERGE_KEYS = Map.ofEntries(
             Map.entry("containers", "name"),
             Map.entry("initContainers", "name"),
             Map.entry("volumes", "name"),
@@ -25,7 +25,7 @@ final class TemplateMerge {
             Map.entry("volumeDevices", "devicePath"),
             Map.entry("topologySpreadConstraints", "topologyKey"),
             Map.entry("hostAliases", "ip"));
-    private static final Set<String> APPENDED = Set.of(
+    private static final Set<String> APPENDED_LISTS = Set.of(
             "tolerations",
             "requiredDuringSchedulingIgnoredDuringExecution",
             "preferredDuringSchedulingIgnoredDuringExecution");
@@ -33,50 +33,50 @@ final class TemplateMerge {
     private TemplateMerge() {}
 
     /** Returns the key by which a list of this name is merged; empty if it is not merged by key. */
-    static Optional<String> key(String list) {
-        return Optional.ofNullable(KEYS.get(list));
+    static Optional<String> findMergeKey(String list) {
+        return Optional.ofNullable(MERGE_KEYS.get(list));
     }
 
     /** Returns a new tree, in which the fields of the upper tree override the lower one. */
-    static ObjectNode over(ObjectNode lower, JsonNode upper) {
-        ObjectNode result = lower.deepCopy();
-        upper.properties().forEach(field -> {
+    static ObjectNode merge(ObjectNode base, JsonNode overlay) {
+        ObjectNode result = base.deepCopy();
+        overlay.properties().forEach(field -> {
             if (!field.getValue().isNull()) {
-                result.set(field.getKey(), value(field.getKey(), result.get(field.getKey()), field.getValue()));
+                result.set(field.getKey(), mergeValue(field.getKey(), result.get(field.getKey()), field.getValue()));
             }
         });
         return result;
     }
 
-    private static JsonNode value(String name, JsonNode lower, JsonNode upper) {
-        if (lower instanceof ObjectNode object && upper.isObject()) {
-            return over(object, upper);
+    private static JsonNode mergeValue(String name, JsonNode base, JsonNode overlay) {
+        if (base instanceof ObjectNode object && overlay.isObject()) {
+            return merge(object, overlay);
         }
-        if (lower instanceof ArrayNode list && upper.isArray()) {
-            if (key(name).isPresent()) {
-                return byKey(list, upper, key(name).get());
+        if (base instanceof ArrayNode list && overlay.isArray()) {
+            if (findMergeKey(name).isPresent()) {
+                return mergeByKey(list, overlay, findMergeKey(name).get());
             }
-            if (APPENDED.contains(name)) {
-                return appended(list, upper);
+            if (APPENDED_LISTS.contains(name)) {
+                return appendDistinct(list, overlay);
             }
         }
-        return upper.deepCopy();
+        return overlay.deepCopy();
     }
 
-    private static ArrayNode byKey(ArrayNode lower, JsonNode upper, String key) {
-        ArrayNode result = lower.deepCopy();
-        for (JsonNode element : upper) {
-            int same = index(result, key, element);
-            if (same < 0) {
+    private static ArrayNode mergeByKey(ArrayNode base, JsonNode overlay, String key) {
+        ArrayNode result = base.deepCopy();
+        for (JsonNode element : overlay) {
+            int index = indexOf(result, key, element);
+            if (index < 0) {
                 result.add(element.deepCopy());
             } else {
-                result.set(same, over((ObjectNode) result.get(same), element));
+                result.set(index, merge((ObjectNode) result.get(index), element));
             }
         }
         return result;
     }
 
-    private static int index(ArrayNode list, String key, JsonNode element) {
+    private static int indexOf(ArrayNode list, String key, JsonNode element) {
         for (int i = 0; i < list.size(); i++) {
             if (list.get(i).path(key).equals(element.path(key))) {
                 return i;
@@ -85,14 +85,14 @@ final class TemplateMerge {
         return -1;
     }
 
-    private static ArrayNode appended(ArrayNode lower, JsonNode upper) {
-        ArrayNode result = JsonNodeFactory.instance.arrayNode().addAll(lower);
-        for (JsonNode element : upper) {
-            boolean known = false;
-            for (JsonNode present : result) {
-                known |= present.equals(element);
+    private static ArrayNode appendDistinct(ArrayNode base, JsonNode overlay) {
+        ArrayNode result = JsonNodeFactory.instance.arrayNode().addAll(base);
+        for (JsonNode element : overlay) {
+            boolean isDuplicate = false;
+            for (JsonNode existingElement : result) {
+                isDuplicate |= existingElement.equals(element);
             }
-            if (!known) {
+            if (!isDuplicate) {
                 result.add(element.deepCopy());
             }
         }

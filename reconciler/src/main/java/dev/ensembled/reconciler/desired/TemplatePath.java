@@ -27,7 +27,7 @@ record TemplatePath(List<String> steps) {
         for (String step : steps.subList(0, steps.size() - 1)) {
             Matcher element = ELEMENT.matcher(step);
             node = element.matches()
-                    ? PodTemplate.entry(node.path(element.group(1)), "name", element.group(2))
+                    ? PodTemplate.findElement(node.path(element.group(1)), "name", element.group(2))
                     : node.path(step);
         }
         if (node instanceof ObjectNode object) {

@@ -1,5 +1,5 @@
 /**
- * Computes what should exist for an accepted spec: membership, configuration and manifests, without side effects.
- * Imports {@code spec} and {@code observed}.
+ * Computes the desired state for an accepted spec: the membership, the configuration and the manifests. This package
+ * has no side effects, and depends on {@code spec} and {@code observed}.
  */
 package dev.ensembled.reconciler.desired;

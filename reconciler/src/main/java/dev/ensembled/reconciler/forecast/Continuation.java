@@ -29,34 +29,40 @@ public record Continuation(List<Gate> opened, List<ForecastStep> steps, Ending e
      * @return empty if the forecast does not end at such a gate, or if no step follows
      */
     public static Optional<Continuation> of(
-            Forecast forecast, StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now) {
-        List<Gate> opened = new ArrayList<>();
-        OpenGates open = new OpenGates(accepted, observed);
-        Forecast current = forecast;
-        Optional<Gate> closed = held(current);
-        while (closed.filter(OpenGates::canOpen).isPresent() && !opened.contains(closed.get())) {
-            opened.add(closed.get());
-            open = open.with(closed.get());
-            current = Forecast.of(open.accepted(), open.observed(), desiredRevision, now);
-            closed = held(current);
+            Forecast forecast, StoredEnsemble ensemble, Observed observed, Revision desiredRevision, Instant now) {
+        List<Gate> openedGates = new ArrayList<>();
+        OpenGates input = new OpenGates(ensemble, observed);
+        Forecast currentForecast = forecast;
+        Optional<Gate> closedGate = findBlockingGate(currentForecast);
+        while (closedGate.filter(OpenGates::canOpen).isPresent() && !openedGates.contains(closedGate.get())) {
+            openedGates.add(closedGate.get());
+            input = input.with(closedGate.get());
+            currentForecast = Forecast.of(input.accepted(), input.observed(), desiredRevision, now);
+            closedGate = findBlockingGate(currentForecast);
         }
-        int known = forecast.steps().size();
-        return !opened.isEmpty() && current.steps().size() > known && beginsWith(current, forecast)
+        int stepCount = forecast.steps().size();
+        return !openedGates.isEmpty()
+                        && currentForecast.steps().size() > stepCount
+                        && hasPrefix(currentForecast, forecast)
                 ? Optional.of(new Continuation(
-                        opened, current.steps().subList(known, current.steps().size()), current.ending()))
+                        openedGates,
+                        currentForecast
+                                .steps()
+                                .subList(stepCount, currentForecast.steps().size()),
+                        currentForecast.ending()))
                 : Optional.empty();
     }
 
-    /** Opening a gate should not change the steps before it. */
-    private static boolean beginsWith(Forecast whole, Forecast prefix) {
-        return descriptions(whole).subList(0, prefix.steps().size()).equals(descriptions(prefix));
+    /** Checks that opening a gate did not change the preceding steps. */
+    private static boolean hasPrefix(Forecast forecast, Forecast prefix) {
+        return describeSteps(forecast).subList(0, prefix.steps().size()).equals(describeSteps(prefix));
     }
 
-    private static List<String> descriptions(Forecast forecast) {
+    private static List<String> describeSteps(Forecast forecast) {
         return forecast.steps().stream().map(step -> step.step().describe()).toList();
     }
 
-    private static Optional<Gate> held(Forecast forecast) {
+    private static Optional<Gate> findBlockingGate(Forecast forecast) {
         return forecast.ending().accept(new Ending.Visitor<>() {
             @Override
             public Optional<Gate> visit(Ending.Done ending) {

@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 
-/** Asks a platform about changes without making them. Implementations must be thread-safe. */
+/** Checks changes against a platform without applying them. Implementations must be thread-safe. */
 public interface DryRun {
 
     /**

@@ -2,12 +2,12 @@ package dev.ensembled.reconciler.forecast;
 
 import dev.ensembled.reconciler.rollout.decision.Gate;
 
-/** How a forecast ends. */
+/** The result of a forecast. */
 public sealed interface Ending {
 
     <T> T accept(Visitor<T> visitor);
 
-    /** Handles each kind of ending. */
+    /** Handles each kind of result. */
     interface Visitor<T> {
         T visit(Done ending);
 
@@ -33,7 +33,7 @@ public sealed interface Ending {
     }
 
     /**
-     * The rollout waits for something other than time.
+     * The rollout is blocked by a gate that does not open with time.
      *
      * @param gate the closed gate
      * @param stalled whether user action is required

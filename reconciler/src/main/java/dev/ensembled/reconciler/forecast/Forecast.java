@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  * @param steps in the order in which they are taken
  */
 public record Forecast(List<ForecastStep> steps, Ending ending) {
-    /** Far more cycles than a rollout of the largest ensemble takes. */
+    /** Guards against an endless loop. Even the largest ensemble needs far fewer cycles. */
     private static final int MAX_CYCLES = 10_000;
 
     public Forecast {
@@ -32,58 +32,62 @@ public record Forecast(List<ForecastStep> steps, Ending ending) {
     /**
      * Returns the forecast for a spec.
      *
-     * @param accepted the spec as if it were accepted, with the last reported status
+     * @param ensemble the spec as if it were accepted, with the last reported status
      * @param observed an observation that was made against that spec
      * @param desiredRevision the revision that instances get once that spec's objects are applied
      */
-    public static Forecast of(StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now) {
-        return of(accepted, observed, desiredRevision, now, UnaryOperator.identity());
+    public static Forecast of(StoredEnsemble ensemble, Observed observed, Revision desiredRevision, Instant now) {
+        return of(ensemble, observed, desiredRevision, now, UnaryOperator.identity());
     }
 
     /**
      * Returns the observation as if the given restarting members were serving again. Otherwise a forecast would stop at
      * once to wait for them.
      *
-     * @param restarted the ids of the members
+     * @param restartedMembers the ids of the members
      */
     public static Observed assumingReturn(
-            StoredEnsemble accepted, Observed observed, Revision desiredRevision, Set<Integer> restarted, Instant now) {
-        Desired desired = Desired.of(accepted);
+            StoredEnsemble ensemble,
+            Observed observed,
+            Revision desiredRevision,
+            Set<Integer> restartedMembers,
+            Instant now) {
+        Desired desired = Desired.of(ensemble);
         Observed result = observed;
-        for (int member : restarted) {
-            result = new StepEffect(result, desired, desiredRevision, now).restarted(member);
+        for (int member : restartedMembers) {
+            result = new StepEffect(result, desired, desiredRevision, now).restartMember(member);
         }
         return result;
     }
 
     /** Returns a forecast with altered step effects. Tests use this to show that a wrong model is detected. */
     static Forecast of(
-            StoredEnsemble accepted,
+            StoredEnsemble ensemble,
             Observed observed,
             Revision desiredRevision,
             Instant now,
-            UnaryOperator<Observed> changedEffect) {
+            UnaryOperator<Observed> effectModifier) {
         ForecastClock clock = new ForecastClock(now);
         ForecastRecorder recorder = new ForecastRecorder(clock);
-        Situation situation = Situation.of(Desired.of(accepted), observed.withStatus(accepted.status()), now);
+        Situation situation = Situation.of(Desired.of(ensemble), observed.withStatus(ensemble.status()), now);
         Optional<Decision> refusal = situation.refusal();
         if (refusal.isPresent()) {
-            // Repairs continue while a spec is rejected, but the only step that the push itself would cause is a start.
-            Stop.starting(situation).ifPresent(start -> start.accept(recorder.at(observed)));
+            // Repairs continue while a spec is rejected, but the push itself can only cause the servers to start.
+            Stop.starting(situation).ifPresent(start -> start.accept(recorder.setObservation(observed)));
             return new Forecast(
                     recorder.steps(), new Ending.Refused(refusal.get().reason()));
         }
-        ForecastPlatform platform = new ForecastPlatform(observed, desiredRevision, clock, changedEffect);
+        ForecastPlatform platform = new ForecastPlatform(observed, desiredRevision, clock, effectModifier);
         ReconcileCycle cycle =
-                new ReconcileCycle(new ForecastStore(accepted), platform, platform, new ForecastBackups(clock), clock);
+                new ReconcileCycle(new ForecastStore(ensemble), platform, platform, new ForecastBackups(clock), clock);
         for (int cycles = 0; cycles < MAX_CYCLES; cycles++) {
-            ReconcileCycle.Result result = cycle.run(accepted.id()).orElseThrow();
-            Optional<Ending> ending = result.decision().accept(recorder.at(result.observed()));
+            ReconcileCycle.Result result = cycle.run(ensemble.id()).orElseThrow();
+            Optional<Ending> ending = result.decision().accept(recorder.setObservation(result.observed()));
             if (ending.isPresent()) {
                 return new Forecast(recorder.steps(), ending.get());
             }
         }
-        throw new IllegalStateException("the forecast of " + accepted.id() + " does not end after " + MAX_CYCLES
+        throw new IllegalStateException("the forecast of " + ensemble.id() + " does not end after " + MAX_CYCLES
                 + " cycles; the last step is "
                 + recorder.steps().get(recorder.steps().size() - 1).step().describe());
     }

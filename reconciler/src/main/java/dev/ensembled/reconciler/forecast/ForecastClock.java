@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The clock of a forecast. It advances only when a gate waits for a point in time. */
+/** The simulated clock of a forecast. It advances only when a timed gate is closed. */
 final class ForecastClock extends Clock {
     private Instant now;
 

@@ -21,41 +21,43 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The platform of a forecast: every step succeeds, and has taken full effect by the next observation. */
+/** The simulated platform of a forecast. Every step succeeds, and takes full effect before the next observation. */
 final class ForecastPlatform implements Platform, SanityTest {
     private final Revision desiredRevision;
     private final ForecastClock clock;
-    private final UnaryOperator<Observed> changedEffect;
+    private final UnaryOperator<Observed> effectModifier;
     private Observed observed;
 
     ForecastPlatform(
-            Observed observed, Revision desiredRevision, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
+            Observed observed, Revision desiredRevision, ForecastClock clock, UnaryOperator<Observed> effectModifier) {
         // A plan omits the steps that tighten and relax the PDB while members join.
         this.observed = observed.withBudgets(
                 observed.budgets().stream().map(Budget::withoutValue).toList());
         this.desiredRevision = desiredRevision;
         this.clock = clock;
-        this.changedEffect = changedEffect;
+        this.effectModifier = effectModifier;
     }
 
     @Override
     public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
-        Observed now = observed.withStatus(status);
-        int replicas = ReplicaCount.wanted(desired, now.members(), status, now.remains(), now.volumes());
-        TargetRevision revision = TargetRevision.of(desired, now, desiredRevision);
-        if (replicas > now.replicas().count()) {
-            now = now.withObjects(withStatefulSet(State.OUTDATED, now.objects()));
-        } else if (revision.logHasLeft()) {
-            now = now.withObjects(withStatefulSet(State.LAGGING, now.objects()));
+        Observed observation = observed.withStatus(status);
+        int replicas = ReplicaCount.wanted(
+                desired, observation.members(), status, observation.remains(), observation.volumes());
+        TargetRevision revision = TargetRevision.of(desired, observation, desiredRevision);
+        if (replicas > observation.replicas().count()) {
+            observation = observation.withObjects(withStatefulSet(State.OUTDATED, observation.objects()));
+        } else if (revision.hasLogMoved()) {
+            observation = observation.withObjects(withStatefulSet(State.LAGGING, observation.objects()));
         }
-        observed = revision.isNext()
-                        && now.revisions().unreleased().isEmpty()
-                        && !now.objects().isEmpty()
-                ? now.withRevisions(new Revisions(
-                        now.target(),
-                        Optional.of(new Unreleased(revision.now(), withStatefulSet(State.OUTDATED, now.objects()))),
+        observed = revision.canAdvance()
+                        && observation.revisions().unreleased().isEmpty()
+                        && !observation.objects().isEmpty()
+                ? observation.withRevisions(new Revisions(
+                        observation.target(),
+                        Optional.of(new Unreleased(
+                                revision.resolve(), withStatefulSet(State.OUTDATED, observation.objects()))),
                         Optional.empty()))
-                : now;
+                : observation;
         return observed;
     }
 
@@ -65,16 +67,19 @@ final class ForecastPlatform implements Platform, SanityTest {
             return objects;
         }
         List<ObjectState> states = new ArrayList<>(objects);
-        ObjectState last = states.remove(states.size() - 1);
-        boolean asApplied = last.state() == State.CURRENT || last.state() == State.LAGGING;
-        states.add(asApplied ? new ObjectState(last.kind(), last.name(), state, List.of(), "") : last);
+        ObjectState statefulSet = states.remove(states.size() - 1);
+        boolean isApplied = statefulSet.state() == State.CURRENT || statefulSet.state() == State.LAGGING;
+        states.add(
+                isApplied
+                        ? new ObjectState(statefulSet.kind(), statefulSet.name(), state, List.of(), "")
+                        : statefulSet);
         return states;
     }
 
     @Override
     public Outcome act(Desired desired, Step.OfPlatform step) {
         observed =
-                changedEffect.apply(step.accept(new StepEffect(observed, desired, desiredRevision, clock.instant())));
+                effectModifier.apply(step.accept(new StepEffect(observed, desired, desiredRevision, clock.instant())));
         return new Outcome.Applied();
     }
 

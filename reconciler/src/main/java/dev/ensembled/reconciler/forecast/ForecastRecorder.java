@@ -22,21 +22,21 @@ import java.util.stream.Collectors;
 
 /** Records the decisions of a forecast, and advances the clock past gates that open with time. */
 final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
-    /** Other gates have a deadline too, but they stall at it instead of opening. */
-    private static final Set<Gate> OPENED_BY_TIME = EnumSet.of(Gate.SETTLE, Gate.SOAK, Gate.WINDOW);
+    /** The gates that open at their deadline. Other gates stall when their deadline passes. */
+    private static final Set<Gate> TIMED_GATES = EnumSet.of(Gate.SETTLE, Gate.SOAK, Gate.WINDOW);
 
     private final ForecastClock clock;
     private final List<ForecastStep> steps = new ArrayList<>();
     private final List<TimedWait> waits = new ArrayList<>();
-    private Observed before;
+    private Observed observation;
 
     ForecastRecorder(ForecastClock clock) {
         this.clock = clock;
     }
 
     /** Sets the observation on which the next decision was made, and returns this recorder. */
-    ForecastRecorder at(Observed observed) {
-        before = observed;
+    ForecastRecorder setObservation(Observed observed) {
+        observation = observed;
         return this;
     }
 
@@ -46,15 +46,15 @@ final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
 
     @Override
     public Optional<Ending> visit(Decision.Act act) {
-        Optional<Role> role = act.step().affectedMember().flatMap(this::role);
-        steps.add(new ForecastStep(act.step(), act.reason(), waits, role, margin(act.step())));
+        Optional<Role> role = act.step().affectedMember().flatMap(this::findRole);
+        steps.add(new ForecastStep(act.step(), act.reason(), waits, role, computeMargin(act.step())));
         waits.clear();
         return Optional.empty();
     }
 
     @Override
     public Optional<Ending> visit(Decision.Wait wait) {
-        if (!OPENED_BY_TIME.contains(wait.gate())
+        if (!TIMED_GATES.contains(wait.gate())
                 || wait.until().filter(clock.instant()::isBefore).isEmpty()) {
             return Optional.of(new Ending.Held(wait.gate(), wait.reason(), false));
         }
@@ -79,23 +79,24 @@ final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
         return Optional.of(new Ending.Refused(refused.reason()));
     }
 
-    private Optional<Role> role(int id) {
-        return before.members().stream()
+    private Optional<Role> findRole(int id) {
+        return observation.members().stream()
                 .filter(member -> member.id() == id)
                 .flatMap(member -> member.server().serving().stream())
                 .map(Server.Serving::role)
                 .findFirst();
     }
 
-    private OptionalInt margin(Step step) {
-        Optional<Integer> restarting =
+    private OptionalInt computeMargin(Step step) {
+        Optional<Integer> restartingMember =
                 step.affectedMember().filter(id -> step.kind().restartsMember());
-        return Membership.newest(before.members().stream().map(Member::server))
-                .map(committed -> OptionalInt.of(Quorum.of(committed)
-                        .margin(before.members().stream()
+        return Membership.newest(observation.members().stream().map(Member::server))
+                .map(membership -> OptionalInt.of(Quorum.of(membership)
+                        .margin(observation.members().stream()
                                 .filter(Member::serves)
                                 .map(Member::id)
-                                .filter(id -> restarting.filter(id::equals).isEmpty())
+                                .filter(id ->
+                                        restartingMember.filter(id::equals).isEmpty())
                                 .collect(Collectors.toUnmodifiableSet()))))
                 .orElse(OptionalInt.empty());
     }

@@ -12,48 +12,48 @@ import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Optional;
 
-/** The store of a forecast: one spec, and a status that is kept in memory. */
+/** An in-memory store for a forecast, holding one spec and its status. */
 final class ForecastStore implements EnsembleStore {
-    private final InMemoryState inMemory = new InMemoryState();
-    private StoredEnsemble accepted;
+    private final InMemoryState inMemoryState = new InMemoryState();
+    private StoredEnsemble ensemble;
 
-    ForecastStore(StoredEnsemble accepted) {
-        this.accepted = accepted;
+    ForecastStore(StoredEnsemble ensemble) {
+        this.ensemble = ensemble;
     }
 
     @Override
     public Optional<StoredEnsemble> get(EnsembleId id) {
-        return Optional.of(accepted);
+        return Optional.of(ensemble);
     }
 
     @Override
     public InMemoryState inMemory() {
-        return inMemory;
+        return inMemoryState;
     }
 
     @Override
     public List<StoredEnsemble> list() {
-        return List.of(accepted);
+        return List.of(ensemble);
     }
 
     @Override
-    public void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status) {
-        accepted = accepted.with(status);
+    public void writeStatus(EnsembleId id, EnsembleStatus previousStatus, EnsembleStatus status) {
+        ensemble = ensemble.with(status);
     }
 
     @Override
     public void publish(EnsembleId id, EnsembleEvent event) {
-        // A forecast has no events.
+        // A forecast does not publish events.
     }
 
-    /** A forecast needs no history; only the duration estimates do. */
+    /** A forecast does not use the history, which is needed only for duration estimates. */
     @Override
     public History history(EnsembleId id) {
         return History.EMPTY;
     }
 
     @Override
-    public void writeHistory(EnsembleId id, History before, History history) {
+    public void writeHistory(EnsembleId id, History previousHistory, History history) {
         // Forecast steps have not happened, so they are not recorded.
     }
 

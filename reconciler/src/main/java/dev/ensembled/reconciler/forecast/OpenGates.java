@@ -9,21 +9,21 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The input of a forecast, modified as a user or a controller would modify it to open a gate. */
+/** The input of a forecast, modified to simulate a user or a controller opening a gate. */
 record OpenGates(StoredEnsemble accepted, Observed observed) {
-    private static final Set<Gate> OPENABLE = EnumSet.of(Gate.PAUSED, Gate.APPROVAL, Gate.BUDGET);
+    private static final Set<Gate> OPENABLE_GATES = EnumSet.of(Gate.PAUSED, Gate.APPROVAL, Gate.BUDGET);
 
     static boolean canOpen(Gate gate) {
-        return OPENABLE.contains(gate);
+        return OPENABLE_GATES.contains(gate);
     }
 
     OpenGates with(Gate gate) {
         Requests requests = accepted.requests();
         return switch (gate) {
             case PAUSED -> {
-                EnsembleSpec resumed =
+                EnsembleSpec resumedSpec =
                         accepted.spec().with(accepted.spec().rollout().resumed());
-                yield with(accepted.with(resumed).with(requests.without(Requests.PAUSED)));
+                yield with(accepted.with(resumedSpec).with(requests.without(Requests.PAUSED)));
             }
             case APPROVAL -> with(accepted.with(requests.with(Requests.APPROVE, Long.toString(accepted.generation()))));
             case BUDGET -> new OpenGates(accepted, observed.withBudgets(List.of()));
@@ -31,7 +31,7 @@ record OpenGates(StoredEnsemble accepted, Observed observed) {
         };
     }
 
-    private OpenGates with(StoredEnsemble other) {
-        return new OpenGates(other, observed);
+    private OpenGates with(StoredEnsemble ensemble) {
+        return new OpenGates(ensemble, observed);
     }
 }

@@ -27,103 +27,114 @@ record Servers(Desired desired, Instant now) {
     /**
      * Returns the members after the given server has started and synced with the leader.
      *
-     * @param before the members before the server was stopped, from which its zxid and data size are taken
+     * @param previousMembers the members before the server was stopped, from which its zxid and data size are taken
      */
-    List<Member> start(List<Member> members, int started, Membership committed, List<Member> before) {
-        long zxid = before.stream()
+    List<Member> start(List<Member> members, int startedId, Membership membership, List<Member> previousMembers) {
+        long zxid = previousMembers.stream()
                 .flatMap(member -> member.server().serving().stream())
                 .mapToLong(Serving::zxid)
                 .max()
                 .orElse(0);
-        long dataBytes = before.stream()
+        long dataBytes = previousMembers.stream()
                 .flatMap(member -> member.server().serving().stream())
                 .mapToLong(Serving::dataBytes)
                 .max()
                 .orElse(0);
-        List<Member> running = members.stream()
-                .map(member -> member.id() == started ? serving(member, newServer(committed, zxid, dataBytes)) : member)
+        List<Member> runningMembers = members.stream()
+                .map(member ->
+                        member.id() == startedId ? withServer(member, newServer(membership, zxid, dataBytes)) : member)
                 .toList();
-        return elected(running, committed);
+        return electLeader(runningMembers, membership);
     }
 
     /** Returns the members after all bootstrap members have started with empty databases. */
-    List<Member> bootstrap(List<Member> members, Membership first) {
-        List<Member> running = members.stream()
-                .map(member -> first.has(member.id()) ? ready(serving(member, newServer(first, 0, 0))) : member)
+    List<Member> bootstrap(List<Member> members, Membership initialMembership) {
+        List<Member> runningMembers = members.stream()
+                .map(member -> initialMembership.has(member.id())
+                        ? markReady(withServer(member, newServer(initialMembership, 0, 0)))
+                        : member)
                 .toList();
-        return elected(running, first.committedAs(1));
+        return electLeader(runningMembers, initialMembership.committedAs(1));
     }
 
     /** Returns the members after they have started with the data and version that they had when they were stopped. */
-    List<Member> resume(List<Member> members, Membership committed, EnsembleStatus last) {
-        long zxid = last.members().stream()
+    List<Member> resume(List<Member> members, Membership membership, EnsembleStatus lastStatus) {
+        long zxid = lastStatus.members().stream()
                 .mapToLong(MemberStatus::zxidOrZero)
                 .max()
                 .orElse(0);
         String version = Objects.requireNonNullElse(
-                last.memory().version(), desired.spec().version());
-        List<Member> running = members.stream()
-                .map(member -> committed.has(member.id()) && member.instance().isPresent()
-                        ? ready(serving(member, newServer(committed, zxid, 0, version)))
+                lastStatus.memory().version(), desired.spec().version());
+        List<Member> runningMembers = members.stream()
+                .map(member -> membership.has(member.id()) && member.instance().isPresent()
+                        ? markReady(withServer(member, newServer(membership, zxid, 0, version)))
                         : member)
                 .toList();
-        return elected(running, committed);
+        return electLeader(runningMembers, membership);
     }
 
     /** Returns the members after the serving ones have switched to this membership and elected a leader. */
-    List<Member> elected(List<Member> members, Membership committed) {
-        Set<Integer> running =
+    List<Member> electLeader(List<Member> members, Membership membership) {
+        Set<Integer> runningIds =
                 members.stream().filter(Member::serves).map(Member::id).collect(Collectors.toUnmodifiableSet());
         Optional<Integer> leader = members.stream()
                 .filter(Member::leads)
                 .map(Member::id)
-                .filter(committed.voters()::contains)
+                .filter(membership.voters()::contains)
                 .findFirst()
-                .or(() -> running.stream().filter(committed.voters()::contains).max(Integer::compare));
+                .or(() -> runningIds.stream()
+                        .filter(membership.voters()::contains)
+                        .max(Integer::compare));
         return members.stream()
                 .map(member -> member.server()
                         .serving()
-                        .map(serving -> serving(
-                                member, inRole(serving, role(member.id(), leader, committed), committed, running)))
+                        .map(serving -> withServer(
+                                member,
+                                withRole(
+                                        serving,
+                                        determineRole(member.id(), leader, membership),
+                                        membership,
+                                        runningIds)))
                         .orElse(member))
                 .toList();
     }
 
     /** ZooKeeper 3.9 reports a learner that is not a member as a follower. */
-    private static Role role(int id, Optional<Integer> leader, Membership committed) {
-        if (leader.filter(leads -> leads == id).isPresent()) {
+    private static Role determineRole(int id, Optional<Integer> leader, Membership membership) {
+        if (leader.filter(leaderId -> leaderId == id).isPresent()) {
             return Role.LEADER;
         }
-        return committed.observers().contains(id) ? Role.OBSERVER : Role.FOLLOWER;
+        return membership.observers().contains(id) ? Role.OBSERVER : Role.FOLLOWER;
     }
 
-    private Serving inRole(Serving before, Role role, Membership committed, Set<Integer> running) {
-        boolean leads = role == Role.LEADER;
-        int voters = (int) running.stream().filter(committed.voters()::contains).count();
-        int observers =
-                (int) running.stream().filter(committed.observers()::contains).count();
+    private Serving withRole(Serving previousState, Role role, Membership membership, Set<Integer> runningIds) {
+        boolean isLeader = role == Role.LEADER;
+        int voters =
+                (int) runningIds.stream().filter(membership.voters()::contains).count();
+        int observers = (int)
+                runningIds.stream().filter(membership.observers()::contains).count();
         return new Serving(
                 role,
-                before.zxid(),
-                committed,
-                leads ? voters - 1 : 0,
-                leads ? observers : 0,
-                leads ? running.size() - 1 : 0,
-                before.dataBytes(),
-                before.role() == role ? before.since() : now,
-                before.version(),
-                before.settings());
+                previousState.zxid(),
+                membership,
+                isLeader ? voters - 1 : 0,
+                isLeader ? observers : 0,
+                isLeader ? runningIds.size() - 1 : 0,
+                previousState.dataBytes(),
+                previousState.role() == role ? previousState.since() : now,
+                previousState.version(),
+                previousState.settings());
     }
 
-    private Serving newServer(Membership committed, long zxid, long dataBytes) {
-        return newServer(committed, zxid, dataBytes, desired.spec().version());
+    private Serving newServer(Membership membership, long zxid, long dataBytes) {
+        return newServer(membership, zxid, dataBytes, desired.spec().version());
     }
 
-    private Serving newServer(Membership committed, long zxid, long dataBytes, String version) {
+    private Serving newServer(Membership membership, long zxid, long dataBytes, String version) {
         return new Serving(
                 Role.FOLLOWER,
                 zxid,
-                committed,
+                membership,
                 0,
                 0,
                 0,
@@ -133,11 +144,11 @@ record Servers(Desired desired, Instant now) {
                 Map.of());
     }
 
-    private static Member serving(Member member, Server server) {
+    private static Member withServer(Member member, Server server) {
         return new Member(member.id(), member.instance(), server, member.clientAddress());
     }
 
-    private Member ready(Member member) {
+    private Member markReady(Member member) {
         return new Member(
                 member.id(),
                 member.instance().map(instance -> instance.toBuilder()

@@ -50,66 +50,71 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
     public Observed visit(EnsembleStep.Apply step) {
         int replicas = Math.max(step.replicas(), observed.replicas().count());
         Optional<Unreleased> unreleased = observed.revisions().unreleased();
-        boolean keepsTemplate = unreleased.isPresent() && !step.releases();
-        Revision target = observed.target().filter(present -> keepsTemplate).orElseGet(() -> TargetRevision.of(
-                        desired, observed, desiredRevision)
-                .now());
+        boolean shouldKeepTemplate = unreleased.isPresent() && !step.releases();
+        Revision target = observed.target()
+                .filter(revision -> shouldKeepTemplate)
+                .orElseGet(() ->
+                        TargetRevision.of(desired, observed, desiredRevision).resolve());
         List<ObjectState> objects = unreleased
-                .filter(pending -> !keepsTemplate)
+                .filter(pendingRelease -> !shouldKeepTemplate)
                 .map(Unreleased::objects)
                 .orElse(observed.objects());
         List<Member> members = new ArrayList<>(observed.members());
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
             createInstance(members, desired.firstId() + ordinal, target);
         }
-        Observed applied = observed.withObjects(applied(objects, step, !keepsTemplate))
+        Observed result = observed.withObjects(markApplied(objects, step, !shouldKeepTemplate))
                 .withRevisions(new Revisions(
                         Optional.of(target),
-                        unreleased.filter(pending -> keepsTemplate).map(pending -> withoutApplied(pending, step)),
+                        unreleased
+                                .filter(pendingRelease -> shouldKeepTemplate)
+                                .map(pendingRelease -> withoutApplied(pendingRelease, step)),
                         Optional.empty()))
                 .withReplicas(new Replicas(replicas, observed.replicas().version()));
-        boolean starts =
+        boolean isStarting =
                 observed.status().expectsOutage() && observed.instances().isEmpty();
-        return applied.withMembers(starts ? started(members) : members);
+        return result.withMembers(isStarting ? resumeIfBootstrapped(members) : members);
     }
 
     /** After a stop, the members start with their data. A new ensemble has no data, and is bootstrapped instead. */
-    private List<Member> started(List<Member> created) {
+    private List<Member> resumeIfBootstrapped(List<Member> members) {
         Situation situation = Situation.of(desired, observed, now);
         return situation.isBootstrapped()
-                ? new Servers(desired, now).resume(created, Stop.membership(situation), observed.status())
-                : created;
+                ? new Servers(desired, now).resume(members, Stop.membership(situation), observed.status())
+                : members;
     }
 
     /** Removes the objects that this step has applied from the pending release, except for the workload. */
-    private Unreleased withoutApplied(Unreleased pending, EnsembleStep.Apply step) {
-        List<String> applied = step.objects().stream().map(ObjectState::label).toList();
+    private Unreleased withoutApplied(Unreleased pendingRelease, EnsembleStep.Apply step) {
+        List<String> appliedLabels =
+                step.objects().stream().map(ObjectState::label).toList();
         return new Unreleased(
-                pending.revision(),
-                pending.objects().stream()
-                        .filter(object -> object.isWorkload() || !applied.contains(object.label()))
+                pendingRelease.revision(),
+                pendingRelease.objects().stream()
+                        .filter(object -> object.isWorkload() || !appliedLabels.contains(object.label()))
                         .toList());
     }
 
     @Override
     public Observed visit(EnsembleStep.Withdraw step) {
         List<ObjectState> objects = observed.objects().stream()
-                .map(object -> object.isWorkload() ? inState(object, State.OUTDATED) : object)
+                .map(object -> object.isWorkload() ? withState(object, State.OUTDATED) : object)
                 .toList();
-        Unreleased pending = observed.revisions()
+        Unreleased pendingRelease = observed.revisions()
                 .unreleased()
                 .orElseGet(() -> new Unreleased(observed.target().orElse(desiredRevision), objects));
-        return observed.withRevisions(new Revisions(Optional.of(step.to()), Optional.of(pending), Optional.empty()));
+        return observed.withRevisions(
+                new Revisions(Optional.of(step.to()), Optional.of(pendingRelease), Optional.empty()));
     }
 
-    private List<ObjectState> applied(List<ObjectState> objects, EnsembleStep.Apply step, boolean isReleased) {
-        boolean claimsGrow = isReleased
+    private List<ObjectState> markApplied(List<ObjectState> objects, EnsembleStep.Apply step, boolean isReleased) {
+        boolean areClaimsGrowing = isReleased
                 && observed.volumes().stream()
-                        .anyMatch(volume -> isKept(volume) && volume.requestedBytes() < bytes(volume));
+                        .anyMatch(volume -> isVolumeDesired(volume) && volume.requestedBytes() < desiredBytes(volume));
         return objects.stream()
                 .filter(object -> object.state() != State.SURPLUS)
                 .map(object -> step.objects().contains(object)
-                        ? inState(object, claimsGrow && isStatefulSet(object) ? State.LAGGING : State.CURRENT)
+                        ? withState(object, areClaimsGrowing && isStatefulSet(object) ? State.LAGGING : State.CURRENT)
                         : object)
                 .toList();
     }
@@ -118,33 +123,34 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
         return object.kind().equals("StatefulSet");
     }
 
-    private static ObjectState inState(ObjectState object, State state) {
+    private static ObjectState withState(ObjectState object, State state) {
         return new ObjectState(object.kind(), object.name(), state, List.of(), "");
     }
 
-    /** False for a log volume that the spec no longer asks for. */
-    private boolean isKept(Volume volume) {
+    /** Whether the spec still uses the volume. Only a log volume can be dropped. */
+    private boolean isVolumeDesired(Volume volume) {
         return !volume.isLogVolume() || desired.spec().storage().log() != null;
     }
 
-    private long bytes(Volume volume) {
+    private long desiredBytes(Volume volume) {
         return desired.spec().storage().bytes(volume.isLogVolume());
     }
 
     private void createInstance(List<Member> members, int id, Revision target) {
-        Optional<Member> existing =
+        Optional<Member> existingMember =
                 members.stream().filter(member -> member.id() == id).findFirst();
-        if (existing.flatMap(Member::instance).isPresent()) {
+        if (existingMember.flatMap(Member::instance).isPresent()) {
             return;
         }
-        Member created = new Member(
+        Member newMember = new Member(
                 id,
                 Optional.of(newInstance(id, target).build()),
                 new Server.Down("no pod yet"),
-                existing.flatMap(Member::clientAddress)
+                existingMember
+                        .flatMap(Member::clientAddress)
                         .or(() -> Optional.of(new HostPort("member-" + id, CLIENT_PORT))));
         members.removeIf(member -> member.id() == id);
-        members.add(created);
+        members.add(newMember);
     }
 
     private Instance.Builder newInstance(int id, Revision revision) {
@@ -156,7 +162,7 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
 
     @Override
     public Observed visit(MemberStep.PermitStart step) {
-        Observed permitted = observed.withMembers(replaced(
+        Observed result = observed.withMembers(updateMember(
                 step.member(),
                 member -> new Member(
                         member.id(),
@@ -169,31 +175,29 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                         member.clientAddress())));
         Servers servers = new Servers(desired, now);
         if (step.permit() == StartPermit.JOIN) {
-            return permitted.withMembers(
-                    servers.start(permitted.members(), step.member(), step.membership(), observed.members()));
+            return result.withMembers(
+                    servers.start(result.members(), step.member(), step.membership(), observed.members()));
         }
-        boolean allPermitted = step.membership().ids().stream().allMatch(id -> permitted.members().stream()
+        boolean areAllPermitted = step.membership().ids().stream().allMatch(id -> result.members().stream()
                 .anyMatch(member -> member.id() == id
                         && member.instance().flatMap(Instance::permit).isPresent()));
-        return allPermitted
-                ? permitted.withMembers(servers.bootstrap(permitted.members(), step.membership()))
-                : permitted;
+        return areAllPermitted ? result.withMembers(servers.bootstrap(result.members(), step.membership())) : result;
     }
 
     @Override
     public Observed visit(EnsembleStep.Reconfigure step) {
-        Membership committed = step.to().committedAs(step.from().version() + 1);
-        return observed.withMembers(new Servers(desired, now).elected(observed.members(), committed));
+        Membership membership = step.to().committedAs(step.from().version() + 1);
+        return observed.withMembers(new Servers(desired, now).electLeader(observed.members(), membership));
     }
 
     @Override
     public Observed visit(EnsembleStep.ScaleDown step) {
-        List<Member> remaining = observed.members().stream()
+        List<Member> remainingMembers = observed.members().stream()
                 .filter(member -> desired.replicasUpTo(member.id()) <= step.replicas())
                 .toList();
-        Observed scaled = observed.withReplicas(
+        Observed result = observed.withReplicas(
                 new Replicas(step.replicas(), observed.replicas().version()));
-        return scaled.withMembers(new Servers(desired, now).elected(remaining, committed()));
+        return result.withMembers(new Servers(desired, now).electLeader(remainingMembers, committedMembership()));
     }
 
     @Override
@@ -207,15 +211,15 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
 
     @Override
     public Observed visit(EnsembleStep.RecreateStatefulSet step) {
-        Observed recreated = observed.withObjects(observed.objects().stream()
-                        .map(object -> object.state() == State.LAGGING ? inState(object, State.CURRENT) : object)
+        Observed result = observed.withObjects(observed.objects().stream()
+                        .map(object -> object.state() == State.LAGGING ? withState(object, State.CURRENT) : object)
                         .toList())
                 .withVolumes(observed.volumes().stream()
-                        .filter(this::isKept)
+                        .filter(this::isVolumeDesired)
                         .map(volume -> volume.from(Origin.FORMER))
                         .toList());
-        return recreated.withRevisions(Revisions.released(Optional.of(
-                TargetRevision.of(desired, recreated, desiredRevision).now())));
+        return result.withRevisions(Revisions.released(
+                Optional.of(TargetRevision.of(desired, result, desiredRevision).resolve())));
     }
 
     @Override
@@ -230,7 +234,7 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
 
     @Override
     public Observed visit(MemberStep.Restart step) {
-        return restarted(step.member());
+        return restartMember(step.member());
     }
 
     @Override
@@ -246,15 +250,16 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
     @Override
     public Observed visit(MemberStep.CreatePod step) {
         Replicas replicas = observed.replicas();
-        Set<Integer> others = new TreeSet<>(replicas.incomplete());
-        others.remove(step.member());
-        return restarted(step.member()).withReplicas(new Replicas(replicas.count(), replicas.version(), others));
+        Set<Integer> incompleteMembers = new TreeSet<>(replicas.incomplete());
+        incompleteMembers.remove(step.member());
+        return restartMember(step.member())
+                .withReplicas(new Replicas(replicas.count(), replicas.version(), incompleteMembers));
     }
 
-    /** Returns the observation in which the member is back with a blank disk, and does not serve yet. */
+    /** Returns the observation in which the member has been re-created with a blank disk, and is not serving yet. */
     private Observed withBlankDisk(int id) {
         Revision revision = observed.target().orElse(desiredRevision);
-        List<Member> members = replaced(
+        List<Member> members = updateMember(
                 id,
                 member -> new Member(
                         member.id(),
@@ -264,28 +269,28 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                                 .build()),
                         new Server.Down("has no data"),
                         member.clientAddress()));
-        return observed.withMembers(new Servers(desired, now).elected(members, committed()))
+        return observed.withMembers(new Servers(desired, now).electLeader(members, committedMembership()))
                 .withVolumes(observed.volumes().stream()
                         .map(volume -> volume.member() == id
                                 ? Volume.of(
                                         volume.claim(),
                                         volume.template(),
                                         volume.member(),
-                                        bytes(volume),
-                                        bytes(volume))
+                                        desiredBytes(volume),
+                                        desiredBytes(volume))
                                 : volume)
                         .toList());
     }
 
     @Override
     public Observed visit(MemberStep.Replace step) {
-        return restarted(step.member());
+        return restartMember(step.member());
     }
 
-    /** Returns the observation in which the member serves again, in a new instance. */
-    Observed restarted(int id) {
+    /** Returns the observation in which the member is serving again, in a new instance. */
+    Observed restartMember(int id) {
         Revision revision = observed.target().orElse(desiredRevision);
-        List<Member> members = replaced(
+        List<Member> members = updateMember(
                 id,
                 member -> new Member(
                         id,
@@ -296,9 +301,10 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                         new Server.Down("restarts"),
                         member.clientAddress()));
         Servers servers = new Servers(desired, now);
-        List<Member> others = servers.elected(members, committed());
-        Observed running = observed.withMembers(servers.start(others, id, committed(), observed.members()));
-        return running.withVolumes(running.volumes().stream()
+        List<Member> electedMembers = servers.electLeader(members, committedMembership());
+        Observed result =
+                observed.withMembers(servers.start(electedMembers, id, committedMembership(), observed.members()));
+        return result.withVolumes(result.volumes().stream()
                 .map(volume -> volume.member() == id
                                 && volume.needsRestartSince().isPresent()
                         ? Volume.of(
@@ -307,12 +313,12 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                 .toList());
     }
 
-    private Membership committed() {
+    private Membership committedMembership() {
         return Membership.newest(observed.members().stream().map(Member::server))
                 .orElseGet(desired::membership);
     }
 
-    private List<Member> replaced(int id, UnaryOperator<Member> change) {
+    private List<Member> updateMember(int id, UnaryOperator<Member> change) {
         return observed.members().stream()
                 .map(member -> member.id() == id ? change.apply(member) : member)
                 .toList();

@@ -18,17 +18,17 @@ import java.util.stream.Stream;
  * intermediate revisions: turning quorum TLS on or off, and moving the transaction log off its own volume.
  *
  * @param last the final revision
- * @param logLeaves whether the transaction log has its own volume although the spec no longer asks for one
+ * @param logLeaves whether the transaction log still has a dedicated volume that was removed from the spec
  */
 record TargetRevision(Observed observed, Revision last, boolean logLeaves) {
-    static TargetRevision of(Desired desired, Observed observed, Revision last) {
-        boolean logLeaves = desired.spec().storage().log() == null
+    static TargetRevision of(Desired desired, Observed observed, Revision finalRevision) {
+        boolean isLogMoving = desired.spec().storage().log() == null
                 && observed.volumes().stream().anyMatch(Volume::isLogVolume);
-        return new TargetRevision(observed, last, logLeaves);
+        return new TargetRevision(observed, finalRevision, isLogMoving);
     }
 
     /** Whether all servers have moved their transaction log off its own volume. */
-    boolean logHasLeft() {
+    boolean hasLogMoved() {
         return logLeaves
                 && observed.target()
                         .filter(target -> LogVolume.hasLeft(target.aspects()))
@@ -39,7 +39,7 @@ record TargetRevision(Observed observed, Revision last, boolean logLeaves) {
     }
 
     /** Whether the current intermediate revision is rolled out, so that the next one can be applied. */
-    boolean isNext() {
+    boolean canAdvance() {
         return observed.target().isPresent() && nextMode() != currentMode();
     }
 
@@ -47,10 +47,12 @@ record TargetRevision(Observed observed, Revision last, boolean logLeaves) {
      * Returns the revision to apply. The platform gives equal templates the same revision, so a revert reuses the
      * previous one.
      */
-    Revision now() {
-        Revision inMode = nextMode() == QuorumTls.of(last.aspects()) ? last : revision(nextMode());
-        Revision candidate =
-                logLeaves ? new Revision(inMode.id() + "-log-leaves", LogVolume.leaving(inMode.aspects())) : inMode;
+    Revision resolve() {
+        Revision modeRevision =
+                nextMode() == QuorumTls.of(last.aspects()) ? last : buildIntermediateRevision(nextMode());
+        Revision candidate = logLeaves
+                ? new Revision(modeRevision.id() + "-log-leaves", LogVolume.leaving(modeRevision.aspects()))
+                : modeRevision;
         return instances()
                 .filter(instance -> instance.aspects().equals(candidate.aspects()))
                 .map(instance -> new Revision(instance.revision(), instance.aspects()))
@@ -59,7 +61,7 @@ record TargetRevision(Observed observed, Revision last, boolean logLeaves) {
                 .orElse(candidate);
     }
 
-    private Revision revision(QuorumTls mode) {
+    private Revision buildIntermediateRevision(QuorumTls mode) {
         String certificates = Stream.concat(
                         Stream.of(last.aspects()), instances().map(Instance::aspects))
                 .flatMap(aspects -> QuorumTls.certificates(aspects).stream())

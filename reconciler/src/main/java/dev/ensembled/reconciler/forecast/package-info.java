@@ -1,5 +1,5 @@
 /**
- * Predicts which steps a rollout would take, on which servers and in which order, by running it against a model.
- * Imports {@code cycle} and everything before it.
+ * Predicts the steps of a rollout by running it against a model. This package depends on {@code cycle} and the layers
+ * below it.
  */
 package dev.ensembled.reconciler.forecast;

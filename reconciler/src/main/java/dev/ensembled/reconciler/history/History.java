@@ -57,6 +57,6 @@ public record History(List<RecordedCommit> commits) {
      * </ol>
      */
     public History after(RecordedCycle cycle) {
-        return Recording.after(this, cycle);
+        return Recording.recordCycle(this, cycle);
     }
 }

@@ -14,11 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
-/** The stored form of a history: JSON with a format version. Times are in RFC 3339. */
+/** Serializes and parses a history. The stored form is JSON with a format version and RFC 3339 timestamps. */
 public final class HistoryText {
     private static final int VERSION = 1;
 
-    /** Far above the size of any valid history. Longer input is not parsed. */
+    /** Longer input is not parsed. The limit is far above the size of any valid history. */
     private static final int MAX_LENGTH = 4 * History.MAX_BYTES;
 
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -55,7 +55,7 @@ public final class HistoryText {
         }
     }
 
-    static int bytes(History history) {
+    static int sizeInBytes(History history) {
         return of(history).getBytes(StandardCharsets.UTF_8).length;
     }
 

@@ -8,10 +8,11 @@ import dev.ensembled.reconciler.spec.model.SpecChange;
 import java.util.List;
 
 /**
- * The spec fields that a commit changed. Values that may be secrets are hidden.
+ * The spec fields that a commit changed. Values that may be secrets are redacted.
  *
- * @param fields at most {@value #MAX_FIELDS} fields, with each text truncated to {@value #MAX_CHARACTERS} characters
- * @param more how many further fields changed
+ * @param fields at most {@value #MAX_FIELDS} fields, with each path and value truncated to {@value #MAX_CHARACTERS}
+ *     characters
+ * @param more the number of changed fields that were omitted
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -30,12 +31,12 @@ public record RecordedChanges(List<FieldChange> fields, int more) {
                         .limit(MAX_FIELDS)
                         .map(FieldChange::of)
                         .map(field -> new FieldChange(
-                                shortened(field.path()), shortened(field.before()), shortened(field.after())))
+                                truncate(field.path()), truncate(field.before()), truncate(field.after())))
                         .toList(),
                 Math.max(0, changes.size() - MAX_FIELDS));
     }
 
-    private static String shortened(String text) {
+    private static String truncate(String text) {
         if (text == null) {
             return null;
         }

@@ -41,68 +41,68 @@ public record RecordedCommit(
         holds = List.copyOf(holds);
     }
 
-    static RecordedCommit begun(String commit, long generation, Instant now, Optional<RecordedChanges> changes) {
+    static RecordedCommit start(String commit, long generation, Instant now, Optional<RecordedChanges> changes) {
         return new RecordedCommit(commit, generation, null, now, null, List.of(), List.of(), changes.orElse(null));
     }
 
     /** The hold that has not ended yet, if any. */
     public Optional<RecordedHold> openHold() {
-        return holds.stream().filter(RecordedHold::open).reduce((first, last) -> last);
+        return holds.stream().filter(RecordedHold::isOpen).reduce((first, last) -> last);
     }
 
-    boolean isOf(RecordedCycle cycle) {
+    boolean isSameSpecAs(RecordedCycle cycle) {
         return commit.equals(cycle.commit()) && generation == cycle.generation();
     }
 
-    int entries() {
+    int entryCount() {
         return steps.size() + holds.size();
     }
 
-    RecordedCommit withRevision(Optional<String> now) {
-        return new RecordedCommit(commit, generation, now.orElse(revision), begun, done, steps, holds, changes);
+    RecordedCommit withRevision(Optional<String> newRevision) {
+        return new RecordedCommit(commit, generation, newRevision.orElse(revision), begun, done, steps, holds, changes);
     }
 
-    RecordedCommit doneAt(Instant now) {
+    RecordedCommit markDone(Instant now) {
         return done == null
                 ? new RecordedCommit(commit, generation, revision, begun, now, steps, holds, changes)
                 : this;
     }
 
-    RecordedCommit withSteps(List<RecordedStep> others) {
-        return new RecordedCommit(commit, generation, revision, begun, done, others, holds, changes);
+    RecordedCommit withSteps(List<RecordedStep> newSteps) {
+        return new RecordedCommit(commit, generation, revision, begun, done, newSteps, holds, changes);
     }
 
-    RecordedCommit plus(RecordedStep step) {
-        List<RecordedStep> more = new ArrayList<>(steps);
-        more.add(step);
-        return withSteps(more);
+    RecordedCommit addStep(RecordedStep step) {
+        List<RecordedStep> newSteps = new ArrayList<>(steps);
+        newSteps.add(step);
+        return withSteps(newSteps);
     }
 
-    /** Starts the given hold, unless the same gate already holds the rollout. */
-    RecordedCommit heldBy(RecordedHold hold) {
-        if (openHold().filter(hold::continues).isPresent()) {
+    /** Starts the given hold, unless the same gate is already blocking the rollout. */
+    RecordedCommit startHold(RecordedHold hold) {
+        if (openHold().filter(hold::isContinuationOf).isPresent()) {
             return this;
         }
-        List<RecordedHold> more = new ArrayList<>(released(hold.since()).holds());
-        more.add(hold);
-        return withHolds(more);
+        List<RecordedHold> newHolds = new ArrayList<>(endHold(hold.since()).holds());
+        newHolds.add(hold);
+        return withHolds(newHolds);
     }
 
-    RecordedCommit released(Instant now) {
+    RecordedCommit endHold(Instant now) {
         return openHold().isEmpty()
                 ? this
-                : withHolds(holds.stream().map(hold -> hold.endedAt(now)).toList());
+                : withHolds(holds.stream().map(hold -> hold.endAt(now)).toList());
     }
 
-    private RecordedCommit withHolds(List<RecordedHold> others) {
-        return new RecordedCommit(commit, generation, revision, begun, done, steps, others, changes);
+    private RecordedCommit withHolds(List<RecordedHold> newHolds) {
+        return new RecordedCommit(commit, generation, revision, begun, done, steps, newHolds, changes);
     }
 
     /** Returns a copy without the oldest step or hold. */
     RecordedCommit withoutOldest() {
-        boolean stepIsOlder = holds.isEmpty()
+        boolean isStepOlder = holds.isEmpty()
                 || (!steps.isEmpty()
                         && steps.get(0).startedAt().isBefore(holds.get(0).since()));
-        return stepIsOlder ? withSteps(steps.subList(1, steps.size())) : withHolds(holds.subList(1, holds.size()));
+        return isStepOlder ? withSteps(steps.subList(1, steps.size())) : withHolds(holds.subList(1, holds.size()));
     }
 }

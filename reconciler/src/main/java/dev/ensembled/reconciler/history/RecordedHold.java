@@ -24,15 +24,15 @@ public record RecordedHold(String gate, String reason, boolean stalled, Instant 
     }
 
     /** Whether the hold is still in effect. */
-    boolean open() {
+    boolean isOpen() {
         return until == null;
     }
 
-    boolean continues(RecordedHold before) {
-        return gate.equals(before.gate) && stalled == before.stalled;
+    boolean isContinuationOf(RecordedHold previousHold) {
+        return gate.equals(previousHold.gate) && stalled == previousHold.stalled;
     }
 
-    RecordedHold endedAt(Instant now) {
-        return open() ? new RecordedHold(gate, reason, stalled, since, now) : this;
+    RecordedHold endAt(Instant now) {
+        return isOpen() ? new RecordedHold(gate, reason, stalled, since, now) : this;
     }
 }

@@ -49,15 +49,15 @@ public record RecordedStep(
 
     /** The progress of a step. */
     public enum State {
-        /** The member is not back yet. */
+        /** The restarted member is not serving yet. */
         Running,
-        /** The step has finished. If it restarted a member, that member serves in a new instance. */
+        /** The step has finished. If it restarted a member, that member is serving in a new instance. */
         Completed,
-        /** The member was restarted again or removed before it was back. */
+        /** The member was restarted again or removed before it resumed serving. */
         Superseded
     }
 
-    private static final int MAX_TEXT = 300;
+    private static final int MAX_TEXT_LENGTH = 300;
 
     public RecordedStep {
         Objects.requireNonNull(kind, "kind");
@@ -68,74 +68,75 @@ public record RecordedStep(
         reasons = List.copyOf(reasons);
     }
 
-    static RecordedStep of(RecordedCycle.Taken taken, Observed observed) {
-        Step step = taken.step();
+    static RecordedStep of(RecordedCycle.Taken takenStep, Observed observed) {
+        Step step = takenStep.step();
         Optional<Member> member =
-                step.affectedMember().flatMap(id -> member(observed, id).findFirst());
-        boolean restarts = step.kind().restartsMember();
-        boolean runsInBackground = step.kind() == StepKind.BackingUp || step.kind() == StepKind.FillingVolumes;
+                step.affectedMember().flatMap(id -> findMember(observed, id).findFirst());
+        boolean isRestart = step.kind().restartsMember();
+        boolean isBackgroundJob = step.kind() == StepKind.BackingUp || step.kind() == StepKind.FillingVolumes;
         return new RecordedStep(
                 step.kind().name(),
-                text(step.describe()),
+                truncate(step.describe()),
                 step.affectedMember().orElse(null),
                 member.filter(Member::serves)
-                        .map(serving -> serving.server().describe())
+                        .map(servingMember -> servingMember.server().describe())
                         .orElse(null),
-                member.filter(candidate -> restarts)
+                member.filter(candidate -> isRestart)
                         .flatMap(Member::instance)
                         .map(Instance::uid)
                         .orElse(null),
                 step.reasons(),
-                text(taken.reason()),
-                taken.began(),
-                restarts || runsInBackground ? null : taken.ended(),
-                restarts ? State.Running : State.Completed);
+                truncate(takenStep.reason()),
+                takenStep.began(),
+                isRestart || isBackgroundJob ? null : takenStep.ended(),
+                isRestart ? State.Running : State.Completed);
     }
 
-    /** How long the step took; empty if it has no end. */
+    /** Returns the duration of the step; empty if it has no end time. */
     public Optional<Duration> took() {
         return Optional.ofNullable(endedAt).map(end -> Duration.between(startedAt, end));
     }
 
-    /** Returns this step, marked as finished if the observation shows that its member is back or gone. */
-    RecordedStep observed(Observed observed, Instant now) {
+    /** Returns this step, marked as finished if its member is serving again or has been removed. */
+    RecordedStep updateFrom(Observed observed, Instant now) {
         if (state != State.Running) {
             return this;
         }
-        if (member(observed, member).findAny().isEmpty()) {
-            return ended(State.Superseded, now);
+        if (findMember(observed, member).findAny().isEmpty()) {
+            return finish(State.Superseded, now);
         }
-        boolean isBack = member(observed, member)
+        boolean hasRecovered = findMember(observed, member)
                 .anyMatch(candidate -> candidate.serves()
                         && candidate
                                 .instance()
-                                .filter(running -> !running.uid().equals(instance))
+                                .filter(currentInstance ->
+                                        !currentInstance.uid().equals(instance))
                                 .isPresent());
-        return isBack ? ended(State.Completed, now) : this;
+        return hasRecovered ? finish(State.Completed, now) : this;
     }
 
     /** Returns this step, marked as superseded if it is running and the later step restarts the same member. */
-    RecordedStep supersededBy(RecordedStep later) {
-        return state == State.Running && Objects.equals(member, later.member)
-                ? ended(State.Superseded, later.startedAt)
+    RecordedStep supersedeIfSameMember(RecordedStep laterStep) {
+        return state == State.Running && Objects.equals(member, laterStep.member)
+                ? finish(State.Superseded, laterStep.startedAt)
                 : this;
     }
 
     /** Returns this step, marked as superseded if it is still running. */
-    RecordedStep superseded(Instant now) {
-        return state == State.Running ? ended(State.Superseded, now) : this;
+    RecordedStep supersedeIfRunning(Instant now) {
+        return state == State.Running ? finish(State.Superseded, now) : this;
     }
 
-    private RecordedStep ended(State outcome, Instant now) {
+    private RecordedStep finish(State outcome, Instant now) {
         return new RecordedStep(kind, step, member, role, instance, reasons, reason, startedAt, now, outcome);
     }
 
-    private static Stream<Member> member(Observed observed, Integer id) {
+    private static Stream<Member> findMember(Observed observed, Integer id) {
         return observed.members().stream().filter(candidate -> Objects.equals(candidate.id(), id));
     }
 
     /** Returns the text on one line, truncated to fit in a list. */
-    static String text(String text) {
-        return SafeText.of(text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 3) + "...");
+    static String truncate(String text) {
+        return SafeText.of(text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 3) + "...");
     }
 }

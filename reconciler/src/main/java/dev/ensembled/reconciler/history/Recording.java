@@ -15,21 +15,21 @@ final class Recording {
     private final RecordedCycle cycle;
     private final List<RecordedCommit> commits;
 
-    private Recording(History before, RecordedCycle cycle) {
+    private Recording(History history, RecordedCycle cycle) {
         this.cycle = cycle;
-        this.commits = new ArrayList<>(before.commits());
+        this.commits = new ArrayList<>(history.commits());
     }
 
-    static History after(History before, RecordedCycle cycle) {
-        Recording recording = new Recording(before, cycle);
-        recording.endSteps(step -> step.observed(cycle.observed(), cycle.now()));
+    static History recordCycle(History history, RecordedCycle cycle) {
+        Recording recording = new Recording(history, cycle);
+        recording.updateSteps(step -> step.updateFrom(cycle.observed(), cycle.now()));
         recording.record();
-        History after = new History(recording.commits);
-        return after.equals(before) ? before : withinLimits(recording.commits);
+        History newHistory = new History(recording.commits);
+        return newHistory.equals(history) ? history : trimToLimits(recording.commits);
     }
 
     /** Drops the oldest commits or entries until the history is within its limits. */
-    private static History withinLimits(List<RecordedCommit> commits) {
+    private static History trimToLimits(List<RecordedCommit> commits) {
         while (exceedsLimits(commits)) {
             if (commits.size() > 1) {
                 commits.remove(0);
@@ -42,56 +42,60 @@ final class Recording {
 
     private static boolean exceedsLimits(List<RecordedCommit> commits) {
         return commits.size() > History.MAX_COMMITS
-                || commits.stream().mapToInt(RecordedCommit::entries).sum() > History.MAX_ENTRIES
-                || HistoryText.bytes(new History(commits)) > History.MAX_BYTES;
+                || commits.stream().mapToInt(RecordedCommit::entryCount).sum() > History.MAX_ENTRIES
+                || HistoryText.sizeInBytes(new History(commits)) > History.MAX_BYTES;
     }
 
     private void record() {
-        Optional<Held> held = cycle.held().filter(Held::isRecorded);
-        boolean nothingKnown = commits.isEmpty() && cycle.taken().isEmpty() && held.isEmpty();
-        if (nothingKnown) {
+        Optional<Held> closedGate = cycle.held().filter(Held::isRecorded);
+        boolean hasNothingToRecord = commits.isEmpty() && cycle.taken().isEmpty() && closedGate.isEmpty();
+        if (hasNothingToRecord) {
             return;
         }
-        if (commits.isEmpty() || !newest().isOf(cycle)) {
-            changeNewest(commit -> commit.released(cycle.now()));
-            commits.add(RecordedCommit.begun(cycle.commit(), cycle.generation(), begun(), cycle.changes()));
+        if (commits.isEmpty() || !newestCommit().isSameSpecAs(cycle)) {
+            updateNewestCommit(commit -> commit.endHold(cycle.now()));
+            commits.add(RecordedCommit.start(cycle.commit(), cycle.generation(), startTime(), cycle.changes()));
         }
         cycle.taken().ifPresent(this::recordStep);
-        held.ifPresent(this::recordHold);
+        closedGate.ifPresent(this::recordHold);
         if (cycle.done()) {
             // The pod of a removed member may take a while to terminate.
-            endSteps(step -> step.superseded(cycle.now()));
-            changeNewest(commit -> commit.done() == null ? commit.withRevision(revision()) : commit);
-            changeNewest(commit -> commit.doneAt(cycle.now()).released(cycle.now()));
+            updateSteps(step -> step.supersedeIfRunning(cycle.now()));
+            updateNewestCommit(commit -> commit.done() == null ? commit.withRevision(revision()) : commit);
+            updateNewestCommit(commit -> commit.markDone(cycle.now()).endHold(cycle.now()));
         }
     }
 
-    private void recordStep(Taken taken) {
-        changeNewest(commit -> commit.released(taken.began()));
-        if (taken.step().kind() == StepKind.RunningSanityTest) {
+    private void recordStep(Taken takenStep) {
+        updateNewestCommit(commit -> commit.endHold(takenStep.began()));
+        if (takenStep.step().kind() == StepKind.RunningSanityTest) {
             return;
         }
-        RecordedStep step = RecordedStep.of(taken, cycle.observed());
-        if (taken.step().kind().restartsMember()) {
-            endSteps(before -> before.supersededBy(step));
-            changeNewest(commit -> commit.withRevision(revision()));
+        RecordedStep step = RecordedStep.of(takenStep, cycle.observed());
+        if (takenStep.step().kind().restartsMember()) {
+            updateSteps(earlierStep -> earlierStep.supersedeIfSameMember(step));
+            updateNewestCommit(commit -> commit.withRevision(revision()));
         }
-        if (taken.step().kind() == StepKind.BackingUp) {
+        if (takenStep.step().kind() == StepKind.BackingUp) {
             // Keep only the latest backup. The status lists them all, and here they would crowd out the rollouts.
-            changeNewest(commit -> commit.withSteps(commit.steps().stream()
-                    .filter(before -> !before.kind().equals(step.kind()))
+            updateNewestCommit(commit -> commit.withSteps(commit.steps().stream()
+                    .filter(earlierStep -> !earlierStep.kind().equals(step.kind()))
                     .toList()));
         }
-        changeNewest(commit -> commit.plus(step));
+        updateNewestCommit(commit -> commit.addStep(step));
     }
 
-    private void recordHold(Held held) {
+    private void recordHold(Held closedGate) {
         RecordedHold hold = new RecordedHold(
-                held.gate().toString(), RecordedStep.text(held.reason()), held.stalled(), cycle.now(), null);
-        changeNewest(commit -> commit.heldBy(hold));
+                closedGate.gate().toString(),
+                RecordedStep.truncate(closedGate.reason()),
+                closedGate.stalled(),
+                cycle.now(),
+                null);
+        updateNewestCommit(commit -> commit.startHold(hold));
     }
 
-    private Instant begun() {
+    private Instant startTime() {
         return cycle.taken().map(Taken::began).orElse(cycle.now());
     }
 
@@ -99,17 +103,17 @@ final class Recording {
         return cycle.observed().target().map(Revision::id);
     }
 
-    private RecordedCommit newest() {
+    private RecordedCommit newestCommit() {
         return commits.get(commits.size() - 1);
     }
 
-    private void changeNewest(UnaryOperator<RecordedCommit> change) {
+    private void updateNewestCommit(UnaryOperator<RecordedCommit> change) {
         if (!commits.isEmpty()) {
-            commits.set(commits.size() - 1, change.apply(newest()));
+            commits.set(commits.size() - 1, change.apply(newestCommit()));
         }
     }
 
-    private void endSteps(UnaryOperator<RecordedStep> change) {
+    private void updateSteps(UnaryOperator<RecordedStep> change) {
         commits.replaceAll(
                 commit -> commit.withSteps(commit.steps().stream().map(change).toList()));
     }

@@ -24,27 +24,27 @@ public final class RestartDurations {
      * @return empty if no restart has completed
      */
     public static Optional<Duration> expected(History history, Role role) {
-        List<RecordedStep> completed = history.steps()
+        List<RecordedStep> completedRestarts = history.steps()
                 .filter(step -> step.kind().equals(StepKind.RestartingMember.name())
                         && step.state() == RecordedStep.State.Completed)
                 .toList();
-        List<RecordedStep> comparable = completed.stream()
+        List<RecordedStep> comparableRestarts = completedRestarts.stream()
                 .filter(step -> LEADER.equals(step.role()) == (role == Role.LEADER))
                 .toList();
-        return median(comparable.size() < MIN_SAMPLES ? completed : comparable);
+        return median(comparableRestarts.size() < MIN_SAMPLES ? completedRestarts : comparableRestarts);
     }
 
     private static Optional<Duration> median(List<RecordedStep> steps) {
-        List<Duration> last = steps.stream()
+        List<Duration> durations = steps.stream()
                 .skip(Math.max(0, steps.size() - MAX_SAMPLES))
                 .flatMap(step -> step.took().stream())
                 .sorted()
                 .toList();
-        if (last.isEmpty()) {
+        if (durations.isEmpty()) {
             return Optional.empty();
         }
-        Duration lower = last.get((last.size() - 1) / 2);
-        Duration upper = last.get(last.size() / 2);
+        Duration lower = durations.get((durations.size() - 1) / 2);
+        Duration upper = durations.get(durations.size() / 2);
         return Optional.of(lower.plus(upper).dividedBy(2));
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The rollout history of an ensemble: the steps and holds of each commit, within fixed limits, and estimates of restart
- * durations. Pure. Imports {@code rollout} and the packages before it; no decision depends on a history.
+ * Records the steps and holds of each commit within fixed limits, and estimates restart durations. This package has no
+ * side effects, and depends on {@code rollout} and the layers below it. Rollout decisions never depend on the history.
  */
 package dev.ensembled.reconciler.history;

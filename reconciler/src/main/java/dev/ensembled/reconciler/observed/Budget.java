@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A PDB that covers members of the ensemble, whoever owns it.
+ * A PDB that covers members of the ensemble, regardless of its owner.
  *
  * @param name the PDB's name
  * @param members the ids of the members whose pods it selects
  * @param disruptionsAllowed how many of those pods may be evicted now
- * @param current false while the PDB's status lags behind its spec and cannot be trusted
- * @param ownMaxUnavailable {@code maxUnavailable} of the ensemble's own PDB; empty for the PDBs of other owners
+ * @param current false while the PDB's status is lagging behind its spec and cannot be trusted
+ * @param ownMaxUnavailable {@code maxUnavailable} of the ensemble's own PDB; empty for PDBs with other owners
  */
 public record Budget(
         String name,

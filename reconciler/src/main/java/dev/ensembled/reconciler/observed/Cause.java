@@ -6,9 +6,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The failures that can be recognized in a server's log, on every platform. Each has a signature to search for, an
- * explanation, and a remedy that loses no write. If a log matches several signatures, the constant that is declared
- * first wins.
+ * The known failure causes that can be recognized in a server's log, on every platform. Each cause has a signature to
+ * search for, an explanation, and a remedy that does not lose data. If a log matches several signatures, the constant
+ * that is declared first wins.
  */
 public enum Cause {
     HEAP_FULL(
@@ -78,12 +78,15 @@ public enum Cause {
         return signature.matcher(log).results().findFirst();
     }
 
-    /** The cause, as a sentence without its period. */
+    /** The explanation, as a sentence without the final period. */
     public String explanation() {
         return explanation;
     }
 
-    /** What the user should do, as a clause. {@link Diagnosis} replaces any {@code %s} with a value or a command. */
+    /**
+     * The recommended action, as a sentence fragment. {@link Diagnosis} replaces any {@code %s} with a value or a
+     * command.
+     */
     public String remedy() {
         return remedy;
     }

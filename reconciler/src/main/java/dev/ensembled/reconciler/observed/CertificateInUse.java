@@ -13,20 +13,21 @@ import java.time.Instant;
  * @param refusal why a newer certificate in the source was rejected, and what to do; empty if none was rejected
  */
 public record CertificateInUse(String use, String source, Instant begins, Instant expires, String refusal) {
-    /** Long enough for users who have to request a certificate from another team. */
-    private static final Duration LONGEST_NOTICE = Duration.ofDays(14);
+    /** The longest warning period. It leaves enough time to request a certificate from another team. */
+    private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(14);
 
     /**
      * cert-manager renews a certificate when a third of its lifetime is left. If only a fifth is left, the renewal has
      * failed.
      */
-    private static final int NOTICE_DIVISOR = 5;
+    private static final int WARNING_DIVISOR = 5;
 
     /** Whether the certificate should have been renewed by this time. */
     public boolean isOverdue(Instant now) {
-        Duration part = Duration.between(begins, expires).dividedBy(NOTICE_DIVISOR);
-        Duration notice = part.compareTo(LONGEST_NOTICE) < 0 ? part : LONGEST_NOTICE;
-        return now.isAfter(expires.minus(notice));
+        Duration lifetimeFraction = Duration.between(begins, expires).dividedBy(WARNING_DIVISOR);
+        Duration warningPeriod =
+                lifetimeFraction.compareTo(MAX_WARNING_PERIOD) < 0 ? lifetimeFraction : MAX_WARNING_PERIOD;
+        return now.isAfter(expires.minus(warningPeriod));
     }
 
     public boolean hasExpired(Instant now) {

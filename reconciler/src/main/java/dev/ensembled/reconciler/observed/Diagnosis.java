@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 
 /**
- * Why a server does not serve, according to its log.
+ * The reason why a server is not serving, according to its log.
  *
  * @param signature the log text that identifies the cause
- * @param remedy what the user should do, including the value or command for this server
+ * @param remedy the recommended action, including the value or command for this server
  */
 public record Diagnosis(Cause cause, String signature, String remedy) {
 
@@ -25,7 +25,7 @@ public record Diagnosis(Cause cause, String signature, String remedy) {
 
     /** Diagnoses a server that has exited, from its last output. */
     public static Optional<Diagnosis> ofExit(String output, Commands commands) {
-        return Cause.in(output).flatMap(cause -> of(cause, output, commands));
+        return Cause.in(output).flatMap(cause -> diagnose(cause, output, commands));
     }
 
     /**
@@ -33,21 +33,22 @@ public record Diagnosis(Cause cause, String signature, String remedy) {
      * a running server may log the other signatures for unrelated reasons, such as a socket error.
      */
     public static Optional<Diagnosis> ofSync(String recentLog, Commands commands) {
-        return of(Cause.RECORD_TOO_LARGE, recentLog, commands).or(() -> of(Cause.EPOCH_AHEAD, recentLog, commands));
+        return diagnose(Cause.RECORD_TOO_LARGE, recentLog, commands)
+                .or(() -> diagnose(Cause.EPOCH_AHEAD, recentLog, commands));
     }
 
-    private static Optional<Diagnosis> of(Cause cause, String log, Commands commands) {
+    private static Optional<Diagnosis> diagnose(Cause cause, String log, Commands commands) {
         return cause.find(log)
-                .map(found -> new Diagnosis(
-                        cause, found.group(), cause.remedy().replace("%s", value(cause, found, commands))));
+                .map(match -> new Diagnosis(
+                        cause, match.group(), cause.remedy().replace("%s", remedyArgument(cause, match, commands))));
     }
 
-    private static String value(Cause cause, MatchResult found, Commands commands) {
+    private static String remedyArgument(Cause cause, MatchResult match, Commands commands) {
         return switch (cause) {
-            case RECORD_TOO_LARGE -> Long.toString(2 * Long.highestOneBit(Long.parseLong(found.group(1))));
-            case LOG_OF_ZEROS -> commands.moveLogAside(found.group(1));
+            case RECORD_TOO_LARGE -> Long.toString(2 * Long.highestOneBit(Long.parseLong(match.group(1))));
+            case LOG_OF_ZEROS -> commands.moveLogAside(match.group(1));
             case EPOCH_AHEAD -> commands.moveDataAsideAndRestart();
-            case WRONG_OWNER -> commands.changeOwner(found.group(1));
+            case WRONG_OWNER -> commands.changeOwner(match.group(1));
             case HEAP_FULL, DISK_FULL, DISK_INACCESSIBLE -> "";
         };
     }

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What the recent log of a server reports about its volumes. Unlike {@code mntr}, the log is readable while the server has no quorum.
+ * The disk usage and fsync latency from a server's recent log. Unlike {@code mntr}, the log is readable while the
+ * server has no quorum.
  *
- * @param dataPercent how full the data volume is; zero while it has plenty of room
- * @param logPercent the same for the directory of the transaction log, which may be on the data volume
- * @param slowFsyncMillis the duration of each fsync about which the server warned
+ * @param dataPercent the usage of the data volume; zero while it has plenty of free space
+ * @param logPercent the usage of the transaction log's volume, which may be the data volume
+ * @param slowFsyncMillis the duration of each fsync that the server logged as slow
  */
 public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMillis) {
     public static final DiskReport NOTHING = new DiskReport(0, 0, List.of());
@@ -19,8 +20,8 @@ public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMi
      */
     public static final Duration WINDOW = Duration.ofMinutes(3);
 
-    private static final Pattern DATA_FULL = fullness("/data");
-    private static final Pattern LOG_FULL = fullness("(?!/data )\\S+");
+    private static final Pattern DATA_USAGE = usagePattern("/data");
+    private static final Pattern LOG_USAGE = usagePattern("(?!/data )\\S+");
     /** Anchored at the start of the message, because ZooKeeper also logs paths that clients choose. */
     private static final Pattern SLOW_FSYNC =
             Pattern.compile("(?m)^[^/\\n]{0,200}fsync-ing the write ahead log in \\S+ took ([0-9]{1,12})ms");
@@ -32,8 +33,8 @@ public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMi
     /** Parses ZooKeeper's fsync warnings and the start script's disk usage lines. */
     public static DiskReport parse(String log) {
         return new DiskReport(
-                highest(DATA_FULL, log),
-                highest(LOG_FULL, log),
+                parseMaxPercent(DATA_USAGE, log),
+                parseMaxPercent(LOG_USAGE, log),
                 SLOW_FSYNC
                         .matcher(log)
                         .results()
@@ -41,17 +42,17 @@ public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMi
                         .toList());
     }
 
-    /** The usage of the fuller volume. */
+    /** The higher of the two usage percentages. */
     public int percent() {
         return Math.max(dataPercent, logPercent);
     }
 
-    private static Pattern fullness(String path) {
+    private static Pattern usagePattern(String path) {
         return Pattern.compile("(?m)^ensembled: the volume at " + path + " is ([0-9]{1,3}) percent full$");
     }
 
-    private static int highest(Pattern fullness, String log) {
-        return fullness.matcher(log)
+    private static int parseMaxPercent(Pattern pattern, String log) {
+        return pattern.matcher(log)
                 .results()
                 .mapToInt(line -> Integer.parseInt(line.group(1)))
                 .max()

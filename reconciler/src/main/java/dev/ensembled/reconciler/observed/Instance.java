@@ -123,11 +123,11 @@ public record Instance(
     public enum Phase {
         /** Accepted but never started: it is unschedulable, a volume is not attached, or an image is not pulled. */
         PENDING,
-        /** The process is running, whether or not the server serves. */
+        /** The process is running, whether or not the server is serving. */
         RUNNING,
         /** The process has exited and is not running now, as in a crash loop. */
         CRASHED,
-        /** Asked to terminate, and possibly still serving. */
+        /** The instance is terminating, and may still be serving. */
         TERMINATING,
         /** The platform has lost track of the instance, as for a pod on an unreachable node. */
         UNKNOWN
@@ -152,8 +152,8 @@ public record Instance(
         /** The process was last killed for reaching its memory limit. */
         MEMORY_LIMIT,
         /**
-         * The process is running on a reachable node, but has answered neither ensembled nor its probe for some time.
-         * The instance's message is the command that restarts it.
+         * The process is running on a reachable node, but has not responded to ensembled or to its probe for some time.
+         * The instance's message contains the restart command.
          */
         UNRESPONSIVE
     }
@@ -169,8 +169,8 @@ public record Instance(
     }
 
     /**
-     * Whether waiting cannot help the server at this revision: it needs more memory, a larger buffer, or access to its
-     * volume.
+     * Whether the server would keep failing at this revision, because it needs more memory, a larger buffer, or access
+     * to its volume.
      */
     public boolean wouldFailAgain() {
         return ranOutOfMemory() || has(Cause.RECORD_TOO_LARGE) || has(Cause.WRONG_OWNER);
@@ -178,7 +178,7 @@ public record Instance(
 
     /** Whether the server's log shows this cause. */
     public boolean has(Cause cause) {
-        return diagnosis.filter(found -> found.cause() == cause).isPresent();
+        return diagnosis.filter(result -> result.cause() == cause).isPresent();
     }
 
     /** Builds an instance; each method sets the component of that name. */
@@ -258,9 +258,9 @@ public record Instance(
         }
 
         /** Sets the revision and its aspects. */
-        public Builder revision(String id, Map<String, String> byName) {
+        public Builder revision(String id, Map<String, String> aspectsByName) {
             revision = id;
-            aspects = byName;
+            aspects = aspectsByName;
             return this;
         }
 
@@ -292,9 +292,9 @@ public record Instance(
         }
 
         /** Sets the readiness and the time of its last change. */
-        public Builder ready(boolean value, Instant from) {
+        public Builder ready(boolean value, Instant transitionTime) {
             ready = value;
-            since = from;
+            since = transitionTime;
             return this;
         }
 

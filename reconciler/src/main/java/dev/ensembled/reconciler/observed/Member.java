@@ -4,18 +4,18 @@ import dev.ensembled.reconciler.observed.Instance.Phase;
 import java.util.Optional;
 
 /**
- * One member of the ensemble: its id, its instance, and what its server reports.
+ * One member of the ensemble: its id, its instance, and its server's state.
  *
  * @param id the server's id (myid), starting at 1
- * @param clientAddress where the server accepts clients; empty while it has no address
+ * @param clientAddress the address for client connections; empty while the member has no address
  */
 public record Member(int id, Optional<Instance> instance, Server server, Optional<HostPort> clientAddress) {
 
     /**
      * A host name or IP address, and a port.
      *
-     * @param tls what a TLS connection needs; empty for a plaintext connection
-     * @param users whether clients can authenticate there with SASL
+     * @param tls the certificates for a TLS connection; empty for a plaintext connection
+     * @param users whether the server supports SASL authentication
      */
     public record HostPort(String host, int port, Optional<TlsAccess> tls, boolean users) {
         public HostPort(String host, int port) {
@@ -37,7 +37,7 @@ public record Member(int id, Optional<Instance> instance, Server server, Optiona
         }
     }
 
-    /** Whether the server accepts requests. */
+    /** Whether the server is accepting requests. */
     public boolean serves() {
         return server.isServing();
     }
@@ -47,15 +47,16 @@ public record Member(int id, Optional<Instance> instance, Server server, Optiona
         return server.isServingAs(Server.Role.LEADER);
     }
 
-    /** Whether the server answers: it either serves, or reports that it does not. */
+    /** Whether the server responds, either as serving or as not serving. */
     public boolean answers() {
         return serves() || server.isNotServing();
     }
 
-    /** Whether the server serves, and its instance is ready and not terminating. */
+    /** Whether the server is serving, and its instance is ready and not terminating. */
     public boolean isHealthy() {
         return serves()
-                && instance.filter(running -> running.phase() == Phase.RUNNING && running.ready())
+                && instance.filter(
+                                currentInstance -> currentInstance.phase() == Phase.RUNNING && currentInstance.ready())
                         .isPresent();
     }
 
@@ -63,16 +64,17 @@ public record Member(int id, Optional<Instance> instance, Server server, Optiona
      * Whether the server's state is unknown. A failed read does not count if the instance is known not to be running.
      */
     public boolean isUnknown() {
-        boolean notRunning = instance.filter(Instance::knownNotRunning).isPresent();
-        return (server.isUnknown() && !notRunning)
-                || instance.filter(current -> current.phase() == Phase.UNKNOWN).isPresent();
+        boolean isNotRunning = instance.filter(Instance::knownNotRunning).isPresent();
+        return (server.isUnknown() && !isNotRunning)
+                || instance.filter(currentInstance -> currentInstance.phase() == Phase.UNKNOWN)
+                        .isPresent();
     }
 
     /** Whether the start script found the disk blank, unreadable, or holding a different server's data. */
     public boolean lostItsData() {
         return !serves()
-                && instance.filter(current -> current.disk() != Instance.Disk.FINE)
-                        .filter(current -> current.phase() != Phase.TERMINATING)
+                && instance.filter(currentInstance -> currentInstance.disk() != Instance.Disk.FINE)
+                        .filter(currentInstance -> currentInstance.phase() != Phase.TERMINATING)
                         .isPresent();
     }
 }

@@ -48,7 +48,7 @@ public record Membership(
         this(version, voters, observers, groups, weights, Set.of());
     }
 
-    /** Returns a membership in which the majority decides. */
+    /** Returns a membership with a simple majority quorum. */
     public static Membership ofMajority(long version, Set<Integer> voters, Set<Integer> observers) {
         return new Membership(version, voters, observers, Map.of(), Map.of());
     }
@@ -62,7 +62,7 @@ public record Membership(
         return IntStream.range(first, first + count).boxed().collect(Collectors.toSet());
     }
 
-    /** Returns the newest membership that any of these servers reports; empty if none of them serves. */
+    /** Returns the newest membership that any of these servers reports; empty if none of them is serving. */
     public static Optional<Membership> newest(Stream<Server> servers) {
         return servers.flatMap(server -> server.serving().stream())
                 .map(Server.Serving::membership)
@@ -73,7 +73,7 @@ public record Membership(
         return voters.contains(member) || observers.contains(member);
     }
 
-    /** Ids of all members, in order. */
+    /** The ids of all members, in ascending order. */
     public Set<Integer> ids() {
         Set<Integer> ids = new TreeSet<>(voters);
         ids.addAll(observers);
@@ -86,8 +86,8 @@ public record Membership(
     }
 
     /** Returns a copy with the given version. */
-    public Membership committedAs(long number) {
-        return new Membership(number, voters, observers, groups, weights, tlsOnly);
+    public Membership committedAs(long newVersion) {
+        return new Membership(newVersion, voters, observers, groups, weights, tlsOnly);
     }
 
     /** Returns a copy in which exactly the given servers accept only TLS clients. */
@@ -100,50 +100,50 @@ public record Membership(
      * member.
      */
     public Membership with(int member, boolean voter) {
-        Set<Integer> voting = new TreeSet<>(voters);
-        Set<Integer> observing = new TreeSet<>(observers);
-        (voter ? observing : voting).remove(member);
-        (voter ? voting : observing).add(member);
-        Set<Integer> secure = new TreeSet<>(tlsOnly);
-        if (!secure.isEmpty() && secure.containsAll(ids())) {
-            secure.add(member);
+        Set<Integer> newVoters = new TreeSet<>(voters);
+        Set<Integer> newObservers = new TreeSet<>(observers);
+        (voter ? newObservers : newVoters).remove(member);
+        (voter ? newVoters : newObservers).add(member);
+        Set<Integer> newTlsOnly = new TreeSet<>(tlsOnly);
+        if (!newTlsOnly.isEmpty() && newTlsOnly.containsAll(ids())) {
+            newTlsOnly.add(member);
         }
-        return new Membership(version, voting, observing, groups, weights, secure);
+        return new Membership(version, newVoters, newObservers, groups, weights, newTlsOnly);
     }
 
     /** Returns this membership without a member. */
     public Membership without(int member) {
-        Set<Integer> voting = new TreeSet<>(voters);
-        Set<Integer> observing = new TreeSet<>(observers);
-        voting.remove(member);
-        observing.remove(member);
-        Set<Integer> secure = new TreeSet<>(tlsOnly);
-        secure.remove(member);
-        return new Membership(version, voting, observing, groups, weights, secure);
+        Set<Integer> newVoters = new TreeSet<>(voters);
+        Set<Integer> newObservers = new TreeSet<>(observers);
+        newVoters.remove(member);
+        newObservers.remove(member);
+        Set<Integer> newTlsOnly = new TreeSet<>(tlsOnly);
+        newTlsOnly.remove(member);
+        return new Membership(version, newVoters, newObservers, groups, weights, newTlsOnly);
     }
 
     /** Returns a copy with different groups and weights. */
-    public Membership counting(Map<Integer, Integer> byGroups, Map<Integer, Integer> byWeights) {
-        return new Membership(version, voters, observers, byGroups, byWeights, tlsOnly);
+    public Membership counting(Map<Integer, Integer> newGroups, Map<Integer, Integer> newWeights) {
+        return new Membership(version, voters, observers, newGroups, newWeights, tlsOnly);
     }
 
-    /** Whether both have the same members, groups and weights. Versions and {@code tlsOnly} are ignored. */
+    /** Whether both memberships have the same members, groups and weights. Versions and {@code tlsOnly} are ignored. */
     public boolean sameAs(Membership other) {
         return voters.equals(other.voters)
                 && observers.equals(other.observers)
-                && ofVoters(groups).equals(other.ofVoters(other.groups))
+                && filterToVoters(groups).equals(other.filterToVoters(other.groups))
                 && nonDefaultWeights().equals(other.nonDefaultWeights());
     }
 
-    private Map<Integer, Integer> ofVoters(Map<Integer, Integer> values) {
-        Map<Integer, Integer> ofVoters = new TreeMap<>(values);
-        ofVoters.keySet().retainAll(voters);
-        return ofVoters;
+    private Map<Integer, Integer> filterToVoters(Map<Integer, Integer> values) {
+        Map<Integer, Integer> result = new TreeMap<>(values);
+        result.keySet().retainAll(voters);
+        return result;
     }
 
     private Map<Integer, Integer> nonDefaultWeights() {
-        Map<Integer, Integer> weighted = ofVoters(weights);
-        weighted.values().removeIf(weight -> weight == 1);
-        return weighted;
+        Map<Integer, Integer> result = filterToVoters(weights);
+        result.values().removeIf(weight -> weight == 1);
+        return result;
     }
 }

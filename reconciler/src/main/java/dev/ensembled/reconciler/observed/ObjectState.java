@@ -24,11 +24,11 @@ public record ObjectState(
     }
 
     /** Returns a copy with the given observed version. */
-    public ObjectState in(ObjectVersion observed) {
-        return new ObjectState(kind, name, state, fields, changedBy, observed);
+    public ObjectState in(ObjectVersion observedVersion) {
+        return new ObjectState(kind, name, state, fields, changedBy, observedVersion);
     }
 
-    /** What has to be done about an object. */
+    /** The state of an object relative to the desired object. */
     public enum State {
         /** The object matches the desired object. */
         CURRENT,
@@ -67,7 +67,7 @@ public record ObjectState(
         return kind.equals("PodDisruptionBudget");
     }
 
-    /** {@code Kind/name}. */
+    /** Returns the object's label in the form {@code Kind/name}. */
     public String label() {
         return kind + "/" + name;
     }

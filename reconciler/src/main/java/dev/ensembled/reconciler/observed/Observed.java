@@ -51,7 +51,7 @@ public record Observed(
         certificates = List.copyOf(certificates);
     }
 
-    /** Creates an observation as a platform makes it, without backups or rejections. */
+    /** Creates an observation as reported by a platform, without backups or rejections. */
     public Observed(
             List<ObjectState> objects,
             Revisions revisions,
@@ -118,8 +118,8 @@ public record Observed(
         }
     }
 
-    public Observed withObjects(List<ObjectState> changed) {
-        return with(copy -> copy.objects = changed);
+    public Observed withObjects(List<ObjectState> newObjects) {
+        return with(copy -> copy.objects = newObjects);
     }
 
     /** The revision that a new instance gets; empty while the platform has not computed it. */
@@ -127,44 +127,44 @@ public record Observed(
         return revisions.target();
     }
 
-    public Observed withRevisions(Revisions changed) {
-        return with(copy -> copy.revisions = changed);
+    public Observed withRevisions(Revisions newRevisions) {
+        return with(copy -> copy.revisions = newRevisions);
     }
 
-    public Observed withRejections(Rejections changed) {
-        return with(copy -> copy.rejections = changed);
+    public Observed withRejections(Rejections newRejections) {
+        return with(copy -> copy.rejections = newRejections);
     }
 
-    public Observed withTopology(Topology changed) {
-        return with(copy -> copy.topology = changed);
+    public Observed withTopology(Topology newTopology) {
+        return with(copy -> copy.topology = newTopology);
     }
 
-    public Observed withMembers(List<Member> changed) {
-        return with(copy -> copy.members = changed);
+    public Observed withMembers(List<Member> newMembers) {
+        return with(copy -> copy.members = newMembers);
     }
 
-    public Observed withBudgets(List<Budget> changed) {
-        return with(copy -> copy.budgets = changed);
+    public Observed withBudgets(List<Budget> newBudgets) {
+        return with(copy -> copy.budgets = newBudgets);
     }
 
-    public Observed withReplicas(Replicas changed) {
-        return with(copy -> copy.replicas = changed);
+    public Observed withReplicas(Replicas newReplicas) {
+        return with(copy -> copy.replicas = newReplicas);
     }
 
-    public Observed withVolumes(List<Volume> changed) {
-        return with(copy -> copy.volumes = changed);
+    public Observed withVolumes(List<Volume> newVolumes) {
+        return with(copy -> copy.volumes = newVolumes);
     }
 
-    public Observed withStatus(EnsembleStatus changed) {
-        return with(copy -> copy.status = changed);
+    public Observed withStatus(EnsembleStatus newStatus) {
+        return with(copy -> copy.status = newStatus);
     }
 
-    public Observed withBackups(Backups changed) {
-        return with(copy -> copy.backups = changed);
+    public Observed withBackups(Backups newBackups) {
+        return with(copy -> copy.backups = newBackups);
     }
 
-    public Observed withConnection(Optional<Connection> changed) {
-        return with(copy -> copy.connection = changed);
+    public Observed withConnection(Optional<Connection> newConnection) {
+        return with(copy -> copy.connection = newConnection);
     }
 
     private Observed with(Consumer<Copy> change) {
@@ -216,7 +216,7 @@ public record Observed(
         return volumes.stream().filter(volume -> volume.member() == member).toList();
     }
 
-    /** Ids of the members that have an instance. */
+    /** The ids of the members that have an instance. */
     public Set<Integer> instances() {
         return members.stream()
                 .filter(member -> member.instance().isPresent())

@@ -5,11 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The revisions of the pod template that matter for an ensemble.
+ * The current, pending and fallback revisions of an ensemble's pod template.
  *
- * @param target the revision that a new instance gets; empty until the platform has computed it for the last applied
- *     template
- * @param unreleased the template that the spec asks for; empty if it has already been released
+ * @param target the revision for new instances; empty until the platform has computed it for the last applied template
+ * @param unreleased the desired template; empty if it has already been released
  * @param fallback the last revision that passed the sanity test, if it differs from the current template and can be
  *     restored
  */
@@ -45,7 +44,7 @@ public record Revisions(Optional<Revision> target, Optional<Unreleased> unreleas
         return new Revisions(target, Optional.empty(), Optional.empty());
     }
 
-    /** The revision that the spec asks for; empty while it is not known. */
+    /** The desired revision; empty if it is not known yet. */
     public Optional<Revision> desired() {
         return unreleased.map(Unreleased::revision).or(() -> target);
     }

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a ZooKeeper server reports about itself. A server that could not be read is {@link Unknown}, never a guess. */
+/** The state that a ZooKeeper server reports. If a server could not be queried, its state is {@link Unknown}. */
 public sealed interface Server {
 
     /** The server's current role in the ensemble. */
@@ -70,12 +70,21 @@ public sealed interface Server {
                     settings);
         }
 
-        public Serving with(Membership other) {
+        public Serving with(Membership newMembership) {
             return new Serving(
-                    role, zxid, other, syncedFollowers, syncedObservers, learners, load, since, version, settings);
+                    role,
+                    zxid,
+                    newMembership,
+                    syncedFollowers,
+                    syncedObservers,
+                    learners,
+                    load,
+                    since,
+                    version,
+                    settings);
         }
 
-        public Serving with(Load measured) {
+        public Serving with(Load newLoad) {
             return new Serving(
                     role,
                     zxid,
@@ -83,7 +92,7 @@ public sealed interface Server {
                     syncedFollowers,
                     syncedObservers,
                     learners,
-                    measured,
+                    newLoad,
                     since,
                     version,
                     settings);
@@ -115,7 +124,7 @@ public sealed interface Server {
         }
     }
 
-    /** The server answers, but reports that it does not serve: a leader election or a sync is in progress. */
+    /** The server responds, but is not serving because a leader election or a sync is in progress. */
     record NotServing(String detail) implements Server {
         @Override
         public boolean isNotServing() {
@@ -128,7 +137,7 @@ public sealed interface Server {
         }
     }
 
-    /** The server is known not to be running: nothing listens at its address, or it has no instance. */
+    /** The server is known not to be running: nothing is listening at its address, or it has no instance. */
     record Down(String detail) implements Server {
         @Override
         public boolean isDown() {
@@ -143,10 +152,10 @@ public sealed interface Server {
 
     /** How the attempt to read a server failed. Only failures that affect a decision are distinguished. */
     enum Failure {
-        /** The server accepted the connection, then closed it without answering. */
+        /** The server accepted the connection, then closed it without responding. */
         TURNED_AWAY,
         /**
-         * The connection was accepted, but no answer came in time. The kernel accepts connections even for a stopped
+         * The connection was accepted, but the response timed out. The kernel accepts connections even for a stopped
          * process.
          */
         NO_RESPONSE,
@@ -155,15 +164,15 @@ public sealed interface Server {
         OTHER
     }
 
-    /** The server could not be read: its answer was late or invalid. */
+    /** The server could not be queried, because its response timed out or was invalid. */
     record Unknown(String detail, Failure failure) implements Server {
         public Unknown(String detail) {
             this(detail, Failure.OTHER);
         }
 
         @Override
-        public boolean failedWith(Failure expected) {
-            return failure == expected;
+        public boolean failedWith(Failure expectedFailure) {
+            return failure == expectedFailure;
         }
 
         @Override
@@ -180,10 +189,10 @@ public sealed interface Server {
     /** The role or state as {@code status.members[].role} stores it. Later cycles compare these values, so they must not change. */
     String describe();
 
-    /** Details about the state, for display; empty if the server serves. */
+    /** Details about the state, for display; empty if the server is serving. */
     String detail();
 
-    /** Returns this state if the server serves. */
+    /** Returns this state if the server is serving. */
     default Optional<Serving> serving() {
         return Optional.empty();
     }
@@ -208,7 +217,7 @@ public sealed interface Server {
         return false;
     }
 
-    /** Whether the server accepted the connection, then closed it without answering. */
+    /** Whether the server accepted the connection, then closed it without responding. */
     default boolean rejectedProbe() {
         return failedWith(Failure.TURNED_AWAY);
     }
@@ -219,7 +228,7 @@ public sealed interface Server {
     }
 
     /** Whether the state is {@link Unknown} because of the given failure. */
-    default boolean failedWith(Failure expected) {
+    default boolean failedWith(Failure expectedFailure) {
         return false;
     }
 }

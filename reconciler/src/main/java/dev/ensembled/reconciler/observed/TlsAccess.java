@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.observed;
 import java.util.Optional;
 
 /**
- * What a client needs to connect to a server with TLS.
+ * The certificates that a client needs to connect to a server with TLS.
  *
  * @param accepted the trusted server certificates or their CAs, in PEM format; host names are not verified
  * @param own the client's key and certificate, in PEM format; empty if the server requires none

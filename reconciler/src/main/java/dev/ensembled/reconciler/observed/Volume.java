@@ -51,7 +51,7 @@ public record Volume(
     }
 
     /** Returns a copy with a different origin. */
-    public Volume from(Origin other) {
+    public Volume from(Origin newOrigin) {
         return new Volume(
                 claim,
                 template,
@@ -61,7 +61,7 @@ public record Volume(
                 needsRestartSince,
                 failure,
                 storageClass,
-                other);
+                newOrigin);
     }
 
     /** Returns a volume for which only the sizes are known. */
@@ -74,7 +74,7 @@ public record Volume(
         return !template.equals("data");
     }
 
-    /** Whether the given instance must be restarted for the file system to expand. */
+    /** Whether the given instance must be restarted to complete the file system resize. */
     public boolean needsRestartOf(Instance instance) {
         return needsRestartSince.filter(instance.created()::isBefore).isPresent();
     }

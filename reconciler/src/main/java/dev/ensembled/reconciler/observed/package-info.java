@@ -1,2 +1,5 @@
-/** The observed state, as the platform and the servers report it; plain data. Imports only {@code spec}. */
+/**
+ * Plain data types for the observed state, as reported by the platform and the servers. This package depends only on
+ * {@code spec}.
+ */
 package dev.ensembled.reconciler.observed;

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class EffectiveState {
     /** Settings that a server reports exactly as configured, rather than as computed values. */
-    private static final Set<String> COMPARED =
+    private static final Set<String> COMPARED_SETTINGS =
             Set.of("tickTime", "initLimit", "syncLimit", "maxClientCnxns", "minSessionTimeout", "maxSessionTimeout");
 
     private static final Pattern NUMBERS = Pattern.compile("^(\\d+\\.\\d+\\.\\d+)");
@@ -38,13 +38,13 @@ public final class EffectiveState {
                 .ifPresent(
                         expected -> differences.add("runs version " + serving.version() + " instead of " + expected));
         new TreeMap<>(desired.spec().config()).forEach((key, expected) -> {
-            String reported = serving.settings().get(key);
-            boolean comparable = COMPARED.contains(key)
-                    && reported != null
+            String reportedValue = serving.settings().get(key);
+            boolean isComparable = COMPARED_SETTINGS.contains(key)
+                    && reportedValue != null
                     && PLAIN_NUMBER.matcher(expected).matches()
-                    && PLAIN_NUMBER.matcher(reported).matches();
-            if (comparable && Integer.parseInt(expected) != Integer.parseInt(reported)) {
-                differences.add("has " + key + " " + reported + " instead of " + expected);
+                    && PLAIN_NUMBER.matcher(reportedValue).matches();
+            if (isComparable && Integer.parseInt(expected) != Integer.parseInt(reportedValue)) {
+                differences.add("has " + key + " " + reportedValue + " instead of " + expected);
             }
         });
         return differences.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", differences));

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that has to change, in order.
+ * The ordered list of changes that an ensemble needs.
  *
  * @param objects the objects to apply or delete
- * @param restarts the outdated members. Those that do not serve come first, because replacing them costs nothing.
+ * @param restarts the outdated members. Members that are not serving come first, because replacing them costs nothing.
  *     Observers and followers are next. The leader is last, so that a rolling restart changes the leader only once.
  */
 public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
@@ -39,7 +39,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
             reasons = List.copyOf(reasons);
         }
 
-        private boolean leadsWithOldCredentials() {
+        private boolean isLeaderWithOldCredentials() {
             return member.leads() && (reasons.contains(RestartReason.CREDENTIALS_CHANGED) || isAdopted());
         }
 
@@ -56,13 +56,14 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     public static Plan of(Desired desired, Observed observed) {
         List<ObjectState> objects =
                 observed.objects().stream().filter(ObjectState::isPending).toList();
-        List<OutdatedMember> outdated = outdated(desired, observed);
-        Set<Integer> leaving = outdated.stream().anyMatch(entry -> entry.isAdopted() || entry.leadsWithOldCredentials())
-                ? membersOf(observed)
-                : Set.of();
-        List<OutdatedMember> restarts = outdated.stream()
+        List<OutdatedMember> outdatedMembers = outdated(desired, observed);
+        Set<Integer> memberIds =
+                outdatedMembers.stream().anyMatch(entry -> entry.isAdopted() || entry.isLeaderWithOldCredentials())
+                        ? committedMemberIds(observed)
+                        : Set.of();
+        List<OutdatedMember> restarts = outdatedMembers.stream()
                 .filter(entry -> desired.wants(entry.member().id())
-                        || leaving.contains(entry.member().id()))
+                        || memberIds.contains(entry.member().id()))
                 .toList();
         return new Plan(objects, restarts);
     }
@@ -76,7 +77,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
                 .toList();
     }
 
-    private static Set<Integer> membersOf(Observed observed) {
+    private static Set<Integer> committedMemberIds(Observed observed) {
         return Membership.newest(observed.members().stream().map(Member::server))
                 .map(Membership::ids)
                 .orElse(Set.of());
@@ -87,7 +88,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
      * not know any of ensembled's passwords, and then rejects every reconfiguration until it is restarted.
      */
     public boolean leaderHasOtherCredentials() {
-        return restarts.stream().anyMatch(OutdatedMember::leadsWithOldCredentials);
+        return restarts.stream().anyMatch(OutdatedMember::isLeaderWithOldCredentials);
     }
 
     /** Whether any server of an adopted ensemble was started by its previous owner and has not been restarted since. */

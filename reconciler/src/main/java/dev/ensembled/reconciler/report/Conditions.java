@@ -57,12 +57,12 @@ final class Conditions {
     private static final String STOPPED = EnsembleStatus.STOPPED;
     private static final String NOT_STOPPED = "NotStopped";
 
-    private final List<Condition> before;
+    private final List<Condition> previousConditions;
     private final long generation;
     private final String now;
 
-    Conditions(List<Condition> before, long generation, String now) {
-        this.before = before;
+    Conditions(List<Condition> previousConditions, long generation, String now) {
+        this.previousConditions = previousConditions;
         this.generation = generation;
         this.now = now;
     }
@@ -79,44 +79,50 @@ final class Conditions {
             Optional<SourceStatus> source,
             Optional<BackupSpec> schedule,
             BackupStatus backups) {
-        Optional<Text> rejected = Rejection.stalling(situation).map(rejection -> rejection.accept(TEXT));
-        Text text = decision.accept(TEXT);
-        List<Condition> conditions =
-                new ArrayList<>(progress(rejected.map(text::beside).orElse(text)));
-        Optional<Condition> stopped = stopped(situation, decision);
-        boolean runs = situation.mode() != Mode.STOPPED;
-        conditions.add(runs ? available(situation) : condition("Available", false, STOPPED, "the ensemble is stopped"));
-        stopped.ifPresent(conditions::add);
-        FaultTolerance.finding(situation, decision).map(this::tolerance).ifPresent(conditions::add);
-        rejected.ifPresent(why -> conditions.add(condition(CHANGE_REJECTED, true, why.reason(), why.message())));
-        releasePending(situation).ifPresent(conditions::add);
+        Optional<Text> rejectionText = Rejection.stalling(situation).map(rejection -> rejection.accept(TO_TEXT));
+        Text text = decision.accept(TO_TEXT);
+        List<Condition> conditions = new ArrayList<>(
+                buildProgressConditions(rejectionText.map(text::combineWith).orElse(text)));
+        Optional<Condition> stoppedCondition = buildStoppedCondition(situation, decision);
+        boolean isRunning = situation.mode() != Mode.STOPPED;
+        conditions.add(
+                isRunning
+                        ? buildAvailableCondition(situation)
+                        : condition("Available", false, STOPPED, "the ensemble is stopped"));
+        stoppedCondition.ifPresent(conditions::add);
+        FaultTolerance.finding(situation, decision)
+                .map(this::buildFaultTolerantCondition)
+                .ifPresent(conditions::add);
+        rejectionText.ifPresent(reasonText ->
+                conditions.add(condition(CHANGE_REJECTED, true, reasonText.reason(), reasonText.message())));
+        buildReleasePendingCondition(situation).ifPresent(conditions::add);
         source.filter(status -> status.removal() != null)
                 .map(status -> condition("RemovalPending", true, "ConfirmationRequired", status.message()))
                 .ifPresent(conditions::add);
-        if (runs) {
-            conditions.addAll(findings(examination));
+        if (isRunning) {
+            conditions.addAll(buildFindingConditions(examination));
         }
-        Optional<Instant> started = stopped.filter(Conditions::followsAStop)
+        Optional<Instant> startTime = stoppedCondition
+                .filter(Conditions::indicatesPastStop)
                 .map(condition -> Instant.parse(condition.lastTransitionTime()));
-        schedule.filter(spec -> runs)
-                .flatMap(spec -> backupFailing(spec, backups, started))
+        schedule.filter(spec -> isRunning)
+                .flatMap(spec -> buildBackupFailingCondition(spec, backups, startTime))
                 .ifPresent(conditions::add);
         return List.copyOf(conditions);
     }
 
-    private List<Condition> findings(Examination examination) {
+    private List<Condition> buildFindingConditions(Examination examination) {
         return Arrays.stream(VitalSign.values())
-                .flatMap(
-                        sign -> examination
-                                .of(sign)
-                                .map(found -> condition(sign.condition(), true, found.reason(), found.message()))
-                                .stream())
+                .flatMap(sign -> examination
+                        .of(sign)
+                        .map(finding -> condition(sign.condition(), true, finding.reason(), finding.message()))
+                        .stream())
                 .toList();
     }
 
     /** Returns the conditions without an observation. Those that depend on one stay unchanged. */
     List<Condition> unobserved(Decision decision) {
-        return unobserved(decision.accept(TEXT));
+        return unobserved(decision.accept(TO_TEXT));
     }
 
     /** Returns the conditions for an invalid stored spec. */
@@ -125,28 +131,29 @@ final class Conditions {
     }
 
     private List<Condition> unobserved(Text text) {
-        List<Condition> progress = progress(text);
-        Set<String> replaced = progress.stream().map(Condition::type).collect(Collectors.toSet());
+        List<Condition> progress = buildProgressConditions(text);
+        Set<String> replacedTypes = progress.stream().map(Condition::type).collect(Collectors.toSet());
         return Stream.concat(
-                        progress.stream(), before.stream().filter(condition -> !replaced.contains(condition.type())))
+                        progress.stream(),
+                        previousConditions.stream().filter(condition -> !replacedTypes.contains(condition.type())))
                 .toList();
     }
 
-    private List<Condition> progress(Text text) {
+    private List<Condition> buildProgressConditions(Text text) {
         String reason = text.reason();
         String message = text.message();
-        boolean stalled = text.progress() == Progress.STALLED;
+        boolean isStalled = text.progress() == Progress.STALLED;
         return List.of(
                 condition("Ready", text.progress() == Progress.READY, reason, message),
                 condition("Reconciling", text.progress() == Progress.RECONCILING, reason, message),
-                condition("Stalled", stalled, stalled ? reason : "NotStalled", stalled ? message : ""));
+                condition("Stalled", isStalled, isStalled ? reason : "NotStalled", isStalled ? message : ""));
     }
 
     /**
      * The Stopped condition remains after a start, because its transition time shows for how long an outage and missing
      * backups are expected.
      */
-    private Optional<Condition> stopped(Situation situation, Decision decision) {
+    private Optional<Condition> buildStoppedCondition(Situation situation, Decision decision) {
         Observed observed = situation.observed();
         if (situation.mode() == Mode.STOPPED) {
             return Optional.of(
@@ -154,10 +161,10 @@ final class Conditions {
                             ? condition(STOPPED, true, STOPPED, "no server runs")
                             : condition(STOPPED, true, "Stopping", "the servers are stopping"));
         }
-        Optional<Condition> last = before.stream()
-                .filter(condition -> condition.type().equals(STOPPED) && followsAStop(condition))
+        Optional<Condition> lastCondition = previousConditions.stream()
+                .filter(condition -> condition.type().equals(STOPPED) && indicatesPastStop(condition))
                 .findFirst();
-        Instant deadline = since(STOPPED, "False")
+        Instant deadline = transitionTime(STOPPED, "False")
                 .orElse(Instant.parse(now))
                 .plus(situation.desired().spec().rollout().progressDeadline());
         boolean isStarting = observed.status().expectsOutage()
@@ -168,36 +175,37 @@ final class Conditions {
             return Optional.of(condition(STOPPED, false, EnsembleStatus.STARTING, "the servers are starting"));
         }
         return Stop.heldBy(situation)
-                .map(gate -> condition(STOPPED, false, gate.accept(TEXT).reason(), gate.reason()))
-                .or(() -> last.map(previous -> condition(STOPPED, false, NOT_STOPPED, "")));
+                .map(gate -> condition(STOPPED, false, gate.accept(TO_TEXT).reason(), gate.reason()))
+                .or(() -> lastCondition.map(previous -> condition(STOPPED, false, NOT_STOPPED, "")));
     }
 
     /** Any other reason is the gate that blocks a requested stop, which does not excuse a missing backup. */
-    private static boolean followsAStop(Condition stopped) {
-        return stopped.status().equals("True")
-                || Set.of(EnsembleStatus.STARTING, NOT_STOPPED).contains(stopped.reason());
+    private static boolean indicatesPastStop(Condition stoppedCondition) {
+        return stoppedCondition.status().equals("True")
+                || Set.of(EnsembleStatus.STARTING, NOT_STOPPED).contains(stoppedCondition.reason());
     }
 
-    private Condition tolerance(FaultTolerance.Finding found) {
+    private Condition buildFaultTolerantCondition(FaultTolerance.Finding finding) {
         String status =
-                switch (found.reason()) {
+                switch (finding.reason()) {
                     case Spread -> "True";
                     case Unscheduled -> "Unknown";
                     case SharedNode, SharedZone, SingleNode, TooFewVoters -> "False";
                 };
-        return condition(FaultTolerance.CONDITION, status, found.reason().name(), found.message());
+        return condition(FaultTolerance.CONDITION, status, finding.reason().name(), finding.message());
     }
 
     /** A new push resets the condition's transition time. */
-    private Optional<Condition> releasePending(Situation situation) {
+    private Optional<Condition> buildReleasePendingCondition(Situation situation) {
         return Release.heldBy(situation).map(gate -> {
-            Revision wanted = situation.observed().revisions().desired().orElseThrow();
-            String since = Release.pendingSince(situation, wanted).orElse(now);
+            Revision desiredRevision =
+                    situation.observed().revisions().desired().orElseThrow();
+            String since = Release.pendingSince(situation, desiredRevision).orElse(now);
             return new Condition(
                     Release.PENDING,
                     "True",
-                    gate.accept(TEXT).reason(),
-                    "the pod template " + Release.digest(wanted) + " is not released, so no pod gets it: "
+                    gate.accept(TO_TEXT).reason(),
+                    "the pod template " + Release.digest(desiredRevision) + " is not released, so no pod gets it: "
                             + gate.reason(),
                     since,
                     generation);
@@ -208,37 +216,41 @@ final class Conditions {
      * Returns the BackupFailing condition. Its reason becomes Overdue when two backups in a row are missing for any
      * cause other than a stop.
      *
-     * @param started when the ensemble was last started after a stop
+     * @param startTime when the ensemble was last started after a stop
      */
-    private Optional<Condition> backupFailing(BackupSpec schedule, BackupStatus backups, Optional<Instant> started) {
-        Optional<String> failed = Optional.ofNullable(backups.failed()).map(BackupStatus.Failed::message);
+    private Optional<Condition> buildBackupFailingCondition(
+            BackupSpec schedule, BackupStatus backups, Optional<Instant> startTime) {
+        Optional<String> failureMessage = Optional.ofNullable(backups.failed()).map(BackupStatus.Failed::message);
         // If there is no backup yet, count from when the trouble began.
-        Optional<Instant> last = backups.newest().map(Backup::instant).or(() -> Stream.of(
-                        since(BACKUP_FAILING, "True"), since("Ready", "False"))
+        Optional<Instant> referenceTime = backups.newest().map(Backup::instant).or(() -> Stream.of(
+                        transitionTime(BACKUP_FAILING, "True"), transitionTime("Ready", "False"))
                 .flatMap(Optional::stream)
                 .min(Instant::compareTo));
-        boolean overdue = last.map(backupTime -> started.filter(start -> failed.isEmpty() && start.isAfter(backupTime))
+        boolean isOverdue = referenceTime
+                .map(backupTime -> startTime
+                        .filter(start -> failureMessage.isEmpty() && start.isAfter(backupTime))
                         .orElse(backupTime))
                 .map(schedule::next)
                 .map(schedule::next)
-                .filter(second -> second.isBefore(Instant.parse(now)))
+                .filter(secondDueTime -> secondDueTime.isBefore(Instant.parse(now)))
                 .isPresent();
-        if (overdue) {
-            String since =
-                    backups.newest().isPresent() ? "there is no backup since " + last.get() : "there is no backup";
+        if (isOverdue) {
+            String since = backups.newest().isPresent()
+                    ? "there is no backup since " + referenceTime.get()
+                    : "there is no backup";
             return Optional.of(condition(
                     BACKUP_FAILING,
                     true,
                     "Overdue",
                     since + ": "
-                            + failed.orElse(
+                            + failureMessage.orElse(
                                     "a backup needs a leader with a quorum, and waits while a server restarts")));
         }
-        return failed.map(message -> condition(BACKUP_FAILING, true, "Failed", message));
+        return failureMessage.map(message -> condition(BACKUP_FAILING, true, "Failed", message));
     }
 
-    private Optional<Instant> since(String type, String status) {
-        return before.stream()
+    private Optional<Instant> transitionTime(String type, String status) {
+        return previousConditions.stream()
                 .filter(condition ->
                         condition.type().equals(type) && condition.status().equals(status))
                 .map(condition -> Instant.parse(condition.lastTransitionTime()))
@@ -249,12 +261,12 @@ final class Conditions {
      * An unreadable member may be the leader, so availability is also inferred: a follower serves only while there is a
      * leader, and a pod is ready only while its server serves.
      */
-    private Condition available(Situation situation) {
+    private Condition buildAvailableCondition(Situation situation) {
         Observed observed = situation.observed();
         // The pods of removed members linger briefly, and must not count as members that are down.
         List<Member> members = situation.counted();
-        long serving = members.stream().filter(Member::serves).count();
-        String count = serving + " of " + members.size() + " members are serving; ";
+        long servingCount = members.stream().filter(Member::serves).count();
+        String count = servingCount + " of " + members.size() + " members are serving; ";
         if (observed.leader().isPresent()) {
             return condition(
                     "Available",
@@ -262,19 +274,21 @@ final class Conditions {
                     "LeaderSeen",
                     count + "member " + observed.leader().get().id() + " leads");
         }
-        List<Member> unread = members.stream().filter(Member::isUnknown).toList();
-        if (serving > 0 && !unread.isEmpty()) {
+        List<Member> unreadableMembers =
+                members.stream().filter(Member::isUnknown).toList();
+        if (servingCount > 0 && !unreadableMembers.isEmpty()) {
             return condition("Available", true, "LeaderUnreadable", count + "their leader cannot be read");
         }
-        boolean ready = unread.stream()
+        boolean isAnyPodReady = unreadableMembers.stream()
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(instance -> instance.phase() == Instance.Phase.RUNNING && instance.ready());
-        return ready
+        return isAnyPodReady
                 ? condition(
                         "Available",
                         "Unknown",
                         "MembersUnreadable",
-                        "no member is known to serve; " + unread.size() + " of " + members.size() + " cannot be read")
+                        "no member is known to serve; " + unreadableMembers.size() + " of " + members.size()
+                                + " cannot be read")
                 : condition("Available", false, "NoLeader", count + "no leader");
     }
 
@@ -283,8 +297,9 @@ final class Conditions {
     }
 
     private Condition condition(String type, String value, String reason, String message) {
-        String since = before.stream()
-                .filter(c -> c.type().equals(type) && c.status().equals(value))
+        String since = previousConditions.stream()
+                .filter(existing ->
+                        existing.type().equals(type) && existing.status().equals(value))
                 .findFirst()
                 .map(Condition::lastTransitionTime)
                 .orElse(now);
@@ -301,7 +316,7 @@ final class Conditions {
     /** The reason and the message of a decision. */
     private record Text(Progress progress, String reason, String message) {
         /** Combines this text with a rejection, which stalls the ensemble whatever else is in progress. */
-        Text beside(Text rejection) {
+        Text combineWith(Text rejection) {
             return equals(rejection)
                     ? this
                     : new Text(
@@ -311,7 +326,7 @@ final class Conditions {
         }
     }
 
-    private static final Decision.Visitor<Text> TEXT = new Decision.Visitor<>() {
+    private static final Decision.Visitor<Text> TO_TEXT = new Decision.Visitor<>() {
         @Override
         public Text visit(Decision.Act act) {
             return new Text(

@@ -24,44 +24,45 @@ import java.util.stream.Stream;
 public final class Events {
 
     /** Gates that close in every normal rolling restart. */
-    private static final Set<Gate> ROUTINE = Set.of(Gate.SETTLE, Gate.REVISION, Gate.MEMBER_DOWN, Gate.ONE_LEADER);
+    private static final Set<Gate> ROUTINE_GATES =
+            Set.of(Gate.SETTLE, Gate.REVISION, Gate.MEMBER_DOWN, Gate.ONE_LEADER);
 
     /** Gates that close because something went wrong. */
-    private static final Set<Gate> FAILURES = Set.of(Gate.REFUSED_BY_API, Gate.CYCLE_FAILED, Gate.MEMBER_HUNG);
+    private static final Set<Gate> FAILURE_GATES = Set.of(Gate.REFUSED_BY_API, Gate.CYCLE_FAILED, Gate.MEMBER_HUNG);
 
     private Events() {}
 
-    /** The events of a step that was taken. */
+    /** Returns the events for a step that was taken. */
     public static List<EnsembleEvent> ofStep(Step step) {
-        String why = step.reasons().isEmpty() ? "" : ": " + texts(step.reasons());
+        String reasonSuffix = step.reasons().isEmpty() ? "" : ": " + joinReasons(step.reasons());
         return step.kind()
                 .event()
-                .map(event -> normal(event, step.describe() + why))
-                .orElseGet(() -> ofApplied(step.objects()));
+                .map(event -> normal(event, step.describe() + reasonSuffix))
+                .orElseGet(() -> eventsForAppliedObjects(step.objects()));
     }
 
     private static List<EnsembleEvent> normal(String reason, String message) {
         return List.of(new EnsembleEvent(false, reason, message));
     }
 
-    private static List<EnsembleEvent> ofApplied(List<ObjectState> objects) {
+    private static List<EnsembleEvent> eventsForAppliedObjects(List<ObjectState> objects) {
         List<EnsembleEvent> events = new ArrayList<>();
-        String changed = objects.stream()
+        String changedObjects = objects.stream()
                 .filter(object -> object.state() != State.DRIFTED)
                 .map(ObjectState::label)
                 .collect(Collectors.joining(", "));
-        if (!changed.isEmpty()) {
-            events.add(new EnsembleEvent(false, "Applied", "applied " + changed));
+        if (!changedObjects.isEmpty()) {
+            events.add(new EnsembleEvent(false, "Applied", "applied " + changedObjects));
         }
         objects.stream()
                 .filter(object -> object.state() == State.DRIFTED)
-                .map(object ->
-                        new EnsembleEvent(true, "DriftRepaired", "restored " + object.label() + ": " + drift(object)))
+                .map(object -> new EnsembleEvent(
+                        true, "DriftRepaired", "restored " + object.label() + ": " + describeDrift(object)))
                 .forEach(events::add);
         return events;
     }
 
-    private static String drift(ObjectState object) {
+    private static String describeDrift(ObjectState object) {
         String change = object.fields().isEmpty() ? "deleted" : String.join(", ", object.fields()) + " changed";
         String hint = object.isWorkload() && object.fields().contains("spec.replicas")
                 ? ". To stop all servers, set spec.stopped: true in the ZooKeeperEnsemble; to scale, change its spec.voters"
@@ -69,17 +70,19 @@ public final class Events {
         return (object.changedBy().isEmpty() ? change : change + " by " + object.changedBy()) + hint;
     }
 
-    private static String texts(List<RestartReason> reasons) {
+    private static String joinReasons(List<RestartReason> reasons) {
         return reasons.stream().map(RestartReason::text).collect(Collectors.joining(", "));
     }
 
     /** Returns the events for a decision, unless the previous status already reported it. */
-    public static List<EnsembleEvent> ofDecision(EnsembleStatus before, Decision decision) {
-        String reported = before.rollout() == null ? null : before.rollout().gate();
-        boolean sameGate = decision.closedGate()
-                .filter(gate -> gate.toString().equals(reported))
+    public static List<EnsembleEvent> ofDecision(EnsembleStatus previousStatus, Decision decision) {
+        String reportedGate = previousStatus.rollout() == null
+                ? null
+                : previousStatus.rollout().gate();
+        boolean isSameGate = decision.closedGate()
+                .filter(gate -> gate.toString().equals(reportedGate))
                 .isPresent();
-        boolean sameStall = sameGate && before.isTrue("Stalled");
+        boolean isSameStall = isSameGate && previousStatus.isTrue("Stalled");
         return decision.accept(new Decision.Visitor<>() {
             /** No event here: the step publishes its own once it has been taken. */
             @Override
@@ -89,25 +92,25 @@ public final class Events {
 
             @Override
             public List<EnsembleEvent> visit(Decision.Wait wait) {
-                return ROUTINE.contains(wait.gate()) || sameGate
+                return ROUTINE_GATES.contains(wait.gate()) || isSameGate
                         ? List.of()
                         : List.of(new EnsembleEvent(
-                                FAILURES.contains(wait.gate()), "Waiting", wait.gate() + ": " + wait.reason()));
+                                FAILURE_GATES.contains(wait.gate()), "Waiting", wait.gate() + ": " + wait.reason()));
             }
 
             @Override
             public List<EnsembleEvent> visit(Decision.Stalled stalled) {
-                return sameStall ? List.of() : warning("Stalled", stalled.gate() + ": " + stalled.reason());
+                return isSameStall ? List.of() : warning("Stalled", stalled.gate() + ": " + stalled.reason());
             }
 
             @Override
             public List<EnsembleEvent> visit(Decision.Refused refused) {
-                return sameStall ? List.of() : warning("Refused", refused.reason());
+                return isSameStall ? List.of() : warning("Refused", refused.reason());
             }
 
             @Override
             public List<EnsembleEvent> visit(Decision.Done done) {
-                return before.isTrue("Ready")
+                return previousStatus.isTrue("Ready")
                         ? List.of()
                         : normal(done.stopped() ? EnsembleStatus.STOPPED : "Settled", done.describe());
             }
@@ -115,11 +118,12 @@ public final class Events {
     }
 
     /** Returns the events for findings and backups that are new since the previous status. */
-    public static List<EnsembleEvent> ofConditions(EnsembleStatus before, EnsembleStatus now) {
+    public static List<EnsembleEvent> ofConditions(EnsembleStatus previousStatus, EnsembleStatus currentStatus) {
         Stream<List<EnsembleEvent>> findings = Arrays.stream(VitalSign.values())
-                .map(sign -> ofCondition(sign.condition(), eventPrefix(sign), before, now));
-        Stream<List<EnsembleEvent>> backups =
-                Stream.of(ofCondition(Conditions.BACKUP_FAILING, "Backup", before, now), ofBackups(before, now));
+                .map(sign -> eventsForCondition(sign.condition(), eventPrefix(sign), previousStatus, currentStatus));
+        Stream<List<EnsembleEvent>> backups = Stream.of(
+                eventsForCondition(Conditions.BACKUP_FAILING, "Backup", previousStatus, currentStatus),
+                eventsForBackups(previousStatus, currentStatus));
         return Stream.concat(findings, backups).flatMap(List::stream).toList();
     }
 
@@ -129,21 +133,25 @@ public final class Events {
     }
 
     /** Reports a new backup, but not the existing ones that are discovered when backups are first enabled. */
-    private static List<EnsembleEvent> ofBackups(EnsembleStatus before, EnsembleStatus now) {
-        Optional<Backup> known = Optional.ofNullable(before.backup()).flatMap(BackupStatus::newest);
-        return Optional.ofNullable(now.backup())
+    private static List<EnsembleEvent> eventsForBackups(EnsembleStatus previousStatus, EnsembleStatus currentStatus) {
+        Optional<Backup> previousBackup =
+                Optional.ofNullable(previousStatus.backup()).flatMap(BackupStatus::newest);
+        return Optional.ofNullable(currentStatus.backup())
                 .flatMap(BackupStatus::newest)
-                .filter(newest -> before.backup() != null && !known.equals(Optional.of(newest)))
-                .map(newest ->
-                        normal("BackedUp", "made the backup " + newest.time() + " with " + newest.znodes() + " znodes"))
+                .filter(newestBackup ->
+                        previousStatus.backup() != null && !previousBackup.equals(Optional.of(newestBackup)))
+                .map(newestBackup -> normal(
+                        "BackedUp",
+                        "made the backup " + newestBackup.time() + " with " + newestBackup.znodes() + " znodes"))
                 .orElse(List.of());
     }
 
-    private static List<EnsembleEvent> ofCondition(
-            String type, String subject, EnsembleStatus before, EnsembleStatus now) {
-        Optional<String> reported = before.condition(type).map(Condition::reason);
-        return now.condition(type)
-                .filter(condition -> !Optional.of(condition.reason()).equals(reported))
+    private static List<EnsembleEvent> eventsForCondition(
+            String type, String subject, EnsembleStatus previousStatus, EnsembleStatus currentStatus) {
+        Optional<String> reportedReason = previousStatus.condition(type).map(Condition::reason);
+        return currentStatus
+                .condition(type)
+                .filter(condition -> !Optional.of(condition.reason()).equals(reportedReason))
                 .map(condition -> warning(subject + condition.reason(), condition.message()))
                 .orElse(List.of());
     }

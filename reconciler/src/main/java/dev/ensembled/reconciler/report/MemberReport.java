@@ -24,20 +24,20 @@ import java.util.Optional;
  */
 record MemberReport(Member member, Optional<MemberStatus> last, Situation situation) {
 
-    static MemberStatus of(Member member, EnsembleStatus before, Situation situation, String now) {
-        Optional<MemberStatus> last = before.members().stream()
+    static MemberStatus of(Member member, EnsembleStatus previousStatus, Situation situation, String now) {
+        Optional<MemberStatus> lastStatus = previousStatus.members().stream()
                 .filter(status -> status.id() == member.id())
                 .findFirst();
-        return new MemberReport(member, last, situation).status(now);
+        return new MemberReport(member, lastStatus, situation).status(now);
     }
 
     private MemberStatus status(String now) {
         String role = role();
         String revision = member.instance().map(Instance::revision).orElse(null);
-        boolean ready = member.instance().map(Instance::ready).orElse(false);
-        boolean same = last.filter(status -> role.equals(status.role())
+        boolean isReady = member.instance().map(Instance::ready).orElse(false);
+        boolean isUnchanged = last.filter(status -> role.equals(status.role())
                         && Objects.equals(revision, status.revision())
-                        && Objects.equals(ready, status.ready()))
+                        && Objects.equals(isReady, status.ready()))
                 .isPresent();
         return new MemberStatus(
                 member.id(),
@@ -45,10 +45,10 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
                 role,
                 zxid(last.map(MemberStatus::zxidOrZero).orElse(0L)),
                 revision,
-                ready,
-                same ? last.orElseThrow().since() : now,
+                isReady,
+                isUnchanged ? last.orElseThrow().since() : now,
                 drift(),
-                driftOf(),
+                firstDriftedInstance(),
                 member.instance().flatMap(Instance::location).orElse(null));
     }
 
@@ -60,16 +60,17 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
     }
 
     /**
-     * The instance in which the drift was first seen. If a later instance has the same drift, the restart did not help.
+     * Returns the instance in which the drift was first seen. If a later instance has the same drift, the restart did
+     * not help.
      */
-    private String driftOf() {
+    private String firstDriftedInstance() {
         String drift = drift();
-        Optional<String> first = last.filter(
+        Optional<String> firstInstance = last.filter(
                         status -> status.drift() != null && status.drift().equals(drift))
                 .map(MemberStatus::driftOf);
         return drift == null
                 ? null
-                : first.or(() -> member.instance().map(Instance::uid)).orElse(null);
+                : firstInstance.or(() -> member.instance().map(Instance::uid)).orElse(null);
     }
 
     private Optional<String> currentDrift() {
@@ -77,7 +78,8 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
                 .observed()
                 .target()
                 .filter(target -> situation.isReleased())
-                .flatMap(target -> member.instance().filter(i -> i.revision().equals(target.id())))
+                .flatMap(target -> member.instance()
+                        .filter(candidate -> candidate.revision().equals(target.id())))
                 .flatMap(instance -> EffectiveState.drift(situation.desired(), member));
     }
 
@@ -103,22 +105,22 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
 
     /** A server that may not start without data looks crashed to the platform, but is only waiting. */
     private static String phase(Instance instance) {
-        boolean waits =
+        boolean isWaiting =
                 instance.knownNotRunning() && (instance.disk() == Disk.BLANK || instance.disk() == Disk.FOREIGN);
-        return waits ? MemberStatus.NOT_STARTED : instance.phase().name().toLowerCase(Locale.ROOT);
+        return isWaiting ? MemberStatus.NOT_STARTED : instance.phase().name().toLowerCase(Locale.ROOT);
     }
 
     /**
      * Returns the member's current zxid, or the highest previously reported one if that is higher. A new leader's zxid
      * with 32 low zero bits is ignored: it belongs to no transaction, so a restart may lose it.
      */
-    private String zxid(long recorded) {
-        long current = member.server()
+    private String zxid(long recordedZxid) {
+        long currentZxid = member.server()
                 .serving()
                 .map(Server.Serving::zxid)
                 .filter(zxid -> (zxid & 0xffffffffL) != 0)
                 .orElse(0L);
-        long highest = Long.compareUnsigned(current, recorded) > 0 ? current : recorded;
-        return highest == 0 ? null : "0x" + Long.toHexString(highest);
+        long highestZxid = Long.compareUnsigned(currentZxid, recordedZxid) > 0 ? currentZxid : recordedZxid;
+        return highestZxid == 0 ? null : "0x" + Long.toHexString(highestZxid);
     }
 }

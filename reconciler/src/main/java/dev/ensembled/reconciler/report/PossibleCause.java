@@ -14,8 +14,8 @@ import java.util.Set;
 
 /** Prefixes the reason for a failure with a current finding that may explain it. */
 public final class PossibleCause {
-    /** The gates that report a symptom. Others, such as member-image, know their cause. */
-    private static final Set<Gate> SYMPTOMS = EnumSet.of(
+    /** The gates that report only a symptom. Other gates, such as member-image, already name their cause. */
+    private static final Set<Gate> SYMPTOM_GATES = EnumSet.of(
             Gate.UNKNOWN_MEMBER,
             Gate.MEMBER_DOWN,
             Gate.ONE_LEADER,
@@ -33,9 +33,9 @@ public final class PossibleCause {
     /** Returns the decision, with its reason prefixed by the first reported finding that can explain it. */
     public static Decision addTo(Decision decision, Observed observed) {
         return decision.closedGate()
-                .filter(gate -> SYMPTOMS.contains(gate) && isFailure(decision, gate, observed))
+                .filter(gate -> SYMPTOM_GATES.contains(gate) && isFailure(decision, gate, observed))
                 .filter(gate -> !isDiagnosed(observed))
-                .flatMap(gate -> cause(observed))
+                .flatMap(gate -> findCause(observed))
                 .map(cause ->
                         decision.withReason("possible cause: " + cause.message() + ". Symptom: " + decision.reason()))
                 .orElse(decision);
@@ -54,14 +54,18 @@ public final class PossibleCause {
                         member -> member.instance().flatMap(Instance::diagnosis).isPresent());
     }
 
-    private static Optional<Condition> cause(Observed observed) {
+    private static Optional<Condition> findCause(Observed observed) {
         return Arrays.stream(VitalSign.values())
-                .flatMap(sign ->
-                        observed.status().condition(sign.condition()).filter(found -> doesHarm(sign, found)).stream())
+                .flatMap(
+                        sign -> observed
+                                .status()
+                                .condition(sign.condition())
+                                .filter(finding -> canCauseFailure(sign, finding))
+                                .stream())
                 .findFirst();
     }
 
-    private static boolean doesHarm(VitalSign sign, Condition finding) {
+    private static boolean canCauseFailure(VitalSign sign, Condition finding) {
         return switch (sign) {
             case CERTIFICATE -> finding.reason().equals(Finding.EXPIRED);
             case VOLUME -> finding.reason().equals(Finding.ALMOST_FULL);

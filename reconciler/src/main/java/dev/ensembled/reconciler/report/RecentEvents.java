@@ -14,22 +14,22 @@ import java.util.List;
 public final class RecentEvents {
     public static final int KEPT = 100;
 
-    private final PerEnsemble<List<Published>> latest;
+    private final PerEnsemble<List<Published>> eventsByEnsemble;
 
     public RecentEvents(InMemoryState state) {
-        this.latest = state.perEnsemble();
+        this.eventsByEnsemble = state.perEnsemble();
     }
 
     /** An event and the time at which it was published. */
     public record Published(Instant at, EnsembleEvent event) {}
 
     /** Adds an event. A repetition of the last event replaces it. */
-    public synchronized void add(EnsembleId id, Published published) {
-        List<Published> events = latest.computeIfAbsent(id, ignored -> new ArrayList<>());
-        if (!events.isEmpty() && events.get(events.size() - 1).event().equals(published.event())) {
+    public synchronized void add(EnsembleId id, Published publishedEvent) {
+        List<Published> events = eventsByEnsemble.computeIfAbsent(id, ignored -> new ArrayList<>());
+        if (!events.isEmpty() && events.get(events.size() - 1).event().equals(publishedEvent.event())) {
             events.remove(events.size() - 1);
         }
-        events.add(published);
+        events.add(publishedEvent);
         if (events.size() > KEPT) {
             events.remove(0);
         }
@@ -37,6 +37,6 @@ public final class RecentEvents {
 
     /** Returns the events of an ensemble, oldest first. */
     public synchronized List<Published> of(EnsembleId id) {
-        return List.copyOf(latest.getOrDefault(id, List.of()));
+        return List.copyOf(eventsByEnsemble.getOrDefault(id, List.of()));
     }
 }

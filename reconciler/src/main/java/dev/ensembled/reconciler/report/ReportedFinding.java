@@ -12,21 +12,21 @@ import java.util.stream.Stream;
 
 /**
  * A condition that puts an ensemble at risk regardless of its state, in the form that all outputs show. Users can edit
- * the status, so the texts are sanitized for printing.
+ * the status, so all strings are sanitized for printing.
  *
- * @param name the type of the condition, or its negation if the risk is that the condition is False
+ * @param name the condition type, or its negation if the risk is that the condition is False
  * @param since the transition time in RFC 3339; empty if it is not reported
- * @param docs the path of the runbook
+ * @param docs the runbook path
  */
 public record ReportedFinding(String name, String reason, String message, String since, String docs) {
 
     /** Returns the findings of the vital signs, causes first, followed by failing backups and an unsafe placement. */
     public static List<ReportedFinding> in(EnsembleStatus status) {
         Optional<ReportedFinding> backups = status.condition(Conditions.BACKUP_FAILING)
-                .map(failing -> of(failing.type(), failing, "EnsembleBackupOverdue"));
+                .map(condition -> of(condition.type(), condition, "EnsembleBackupOverdue"));
         Optional<ReportedFinding> placement = status.condition(FaultTolerance.CONDITION)
-                .filter(tolerant -> FaultTolerance.Reason.isRisk(tolerant.reason()))
-                .map(tolerant -> of("NotFaultTolerant", tolerant, "EnsembleQuorumAtRisk"));
+                .filter(condition -> FaultTolerance.Reason.isRisk(condition.reason()))
+                .map(condition -> of("NotFaultTolerant", condition, "EnsembleQuorumAtRisk"));
         return Stream.concat(ofVitalSigns(status).stream(), Stream.concat(backups.stream(), placement.stream()))
                 .toList();
     }
@@ -40,7 +40,7 @@ public record ReportedFinding(String name, String reason, String message, String
 
     /** Returns the finding of one sign; empty if there is none. */
     public static Optional<ReportedFinding> of(VitalSign sign, EnsembleStatus status) {
-        return status.condition(sign.condition()).map(found -> of(found.type(), found, sign.alert()));
+        return status.condition(sign.condition()).map(condition -> of(condition.type(), condition, sign.alert()));
     }
 
     private static ReportedFinding of(String name, Condition condition, String alert) {

@@ -37,7 +37,7 @@ import java.util.Set;
  * the status equals the previous one if nothing has changed.
  */
 public final class StatusReport {
-    private final EnsembleStatus before;
+    private final EnsembleStatus previousStatus;
     private final Desired desired;
     private final Observed observed;
     private final Decision decision;
@@ -46,44 +46,49 @@ public final class StatusReport {
     private final String now;
 
     private StatusReport(
-            EnsembleStatus before, Desired desired, Observed observed, Decision decision, Trends trends, Instant now) {
-        this.before = before;
+            EnsembleStatus previousStatus,
+            Desired desired,
+            Observed observed,
+            Decision decision,
+            Trends trends,
+            Instant now) {
+        this.previousStatus = previousStatus;
         this.desired = desired;
         this.observed = observed;
         this.decision = decision;
         this.situation = Situation.of(desired, observed, now);
-        this.examination = new Examination(desired.spec(), observed.withStatus(before), trends, now);
-        this.now = time(now);
+        this.examination = new Examination(desired.spec(), observed.withStatus(previousStatus), trends, now);
+        this.now = formatTime(now);
     }
 
     /**
      * Returns the status to report.
      *
-     * @param before the last reported status
+     * @param previousStatus the last reported status
      * @param desired the desired state on which the decision was made
      * @param source the source from which the spec was accepted; empty if it is not from one of ensembled's Git sources
      */
     public static EnsembleStatus of(
-            EnsembleStatus before,
+            EnsembleStatus previousStatus,
             Desired desired,
             Observed observed,
             Decision decision,
             Optional<SourceStatus> source,
             Trends trends,
             Instant now) {
-        return new StatusReport(before, desired, observed, decision, trends, now)
+        return new StatusReport(previousStatus, desired, observed, decision, trends, now)
                 .status(desired.generation(), source.orElse(null));
     }
 
     /** Returns the status for a single observation, without trends. */
     public static EnsembleStatus of(
-            EnsembleStatus before,
+            EnsembleStatus previousStatus,
             Desired desired,
             Observed observed,
             Decision decision,
             Optional<SourceStatus> source,
             Instant now) {
-        return of(before, desired, observed, decision, source, Trends.NONE, now);
+        return of(previousStatus, desired, observed, decision, source, Trends.NONE, now);
     }
 
     /**
@@ -92,39 +97,44 @@ public final class StatusReport {
      * @param decision a decision to wait or to stall
      */
     public static EnsembleStatus unobserved(
-            EnsembleStatus before, long generation, Optional<SourceStatus> source, Decision decision, Instant now) {
-        String time = time(now);
-        return before.with(
+            EnsembleStatus previousStatus,
+            long generation,
+            Optional<SourceStatus> source,
+            Decision decision,
+            Instant now) {
+        String time = formatTime(now);
+        return previousStatus.with(
                 generation,
-                new Conditions(before.conditions(), generation, time).unobserved(decision),
-                closed(before, decision.closedGate().orElseThrow(), decision.reason(), time),
+                new Conditions(previousStatus.conditions(), generation, time).unobserved(decision),
+                closedGateStatus(previousStatus, decision.closedGate().orElseThrow(), decision.reason(), time),
                 source.orElse(null));
     }
 
     /** Returns the status of an ensemble whose stored spec is invalid. */
-    public static EnsembleStatus invalid(EnsembleStatus before, long generation, String violations, Instant now) {
-        String time = time(now);
-        return before.with(
+    public static EnsembleStatus invalid(
+            EnsembleStatus previousStatus, long generation, String violations, Instant now) {
+        String time = formatTime(now);
+        return previousStatus.with(
                 generation,
-                new Conditions(before.conditions(), generation, time).invalid(violations),
-                closed(before, Gate.REFUSED, violations, time),
-                before.source());
+                new Conditions(previousStatus.conditions(), generation, time).invalid(violations),
+                closedGateStatus(previousStatus, Gate.REFUSED, violations, time),
+                previousStatus.source());
     }
 
-    private static RolloutStatus closed(EnsembleStatus before, Gate gate, String reason, String now) {
-        return rollout(before.rollout(), null, gate.toString(), reason, now, before.outdated());
+    private static RolloutStatus closedGateStatus(EnsembleStatus previousStatus, Gate gate, String reason, String now) {
+        return rollout(previousStatus.rollout(), null, gate.toString(), reason, now, previousStatus.outdated());
     }
 
-    private static String time(Instant now) {
+    private static String formatTime(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private EnsembleStatus status(long generation, SourceStatus source) {
-        Optional<Membership> newest =
+        Optional<Membership> newestMembership =
                 Membership.newest(observed.members().stream().map(Member::server));
         return new EnsembleStatus(
                 generation,
-                new Conditions(before.conditions(), generation, now)
+                new Conditions(previousStatus.conditions(), generation, now)
                         .of(
                                 situation,
                                 decision,
@@ -133,29 +143,33 @@ public final class StatusReport {
                                 Optional.ofNullable(desired.spec().backup()),
                                 Optional.ofNullable(backup()).orElse(BackupStatus.NONE)),
                 observed.leader().map(Member::id).orElse(null),
-                newest.map(membership -> Long.toHexString(membership.version())).orElse(before.configVersion()),
-                newest.map(membership -> membership.voters().stream().sorted().toList())
-                        .orElse(before.voters()),
-                newest.map(membership ->
+                newestMembership
+                        .map(membership -> Long.toHexString(membership.version()))
+                        .orElse(previousStatus.configVersion()),
+                newestMembership
+                        .map(membership -> membership.voters().stream().sorted().toList())
+                        .orElse(previousStatus.voters()),
+                newestMembership
+                        .map(membership ->
                                 membership.observers().stream().sorted().toList())
-                        .orElse(before.observers()),
+                        .orElse(previousStatus.observers()),
                 bootstrapped(),
                 observed.members().stream()
-                        .map(member -> MemberReport.of(member, before, situation, now))
+                        .map(member -> MemberReport.of(member, previousStatus, situation, now))
                         .toList(),
                 rollout(),
-                before.sanityTested(),
+                previousStatus.sanityTested(),
                 Rebalancing.remember(situation, decision, Release.remember(situation, memory().withChroots(chroots()))),
-                before.driftRepairs(),
+                previousStatus.driftRepairs(),
                 volumes(),
                 backup(),
                 source,
-                observed.connection().orElse(before.connection()));
+                observed.connection().orElse(previousStatus.connection()));
     }
 
     /** A chroot that is removed from the spec is forgotten, so that it is created again if it is added back. */
     private List<String> chroots() {
-        return before.memory().chroots().stream()
+        return previousStatus.memory().chroots().stream()
                 .filter(desired.spec().chroots()::contains)
                 .toList();
     }
@@ -163,16 +177,16 @@ public final class StatusReport {
     private BackupStatus backup() {
         return situation.desired().spec().backup() == null
                 ? null
-                : observed.backups().status().orElse(before.backup());
+                : observed.backups().status().orElse(previousStatus.backup());
     }
 
     /** Considers only members that have an instance, because the file system of a leftover PVC does not expand. */
     private VolumeSizes volumes() {
-        Optional<String> data = smallestCapacity(false);
-        VolumeSizes reported = before.volumes();
-        return data.isEmpty()
-                ? reported
-                : new VolumeSizes(data.get(), smallestCapacity(true).orElse(null));
+        Optional<String> dataCapacity = smallestCapacity(false);
+        VolumeSizes reportedSizes = previousStatus.volumes();
+        return dataCapacity.isEmpty()
+                ? reportedSizes
+                : new VolumeSizes(dataCapacity.get(), smallestCapacity(true).orElse(null));
     }
 
     private Optional<String> smallestCapacity(boolean logVolumes) {
@@ -188,20 +202,20 @@ public final class StatusReport {
     private static String quantity(long bytes) {
         long amount = bytes;
         String unit = "";
-        for (String larger : List.of("Ki", "Mi", "Gi", "Ti")) {
+        for (String largerUnit : List.of("Ki", "Mi", "Gi", "Ti")) {
             if (amount % 1024 != 0) {
                 break;
             }
             amount /= 1024;
-            unit = larger;
+            unit = largerUnit;
         }
         return amount + unit;
     }
 
     /** Never reset: from the first moment at which a server serves, clients may have written. */
     private Boolean bootstrapped() {
-        boolean serves = observed.members().stream().anyMatch(Member::serves);
-        return (serves || before.wasBootstrapped()) ? Boolean.TRUE : before.bootstrapped();
+        boolean isServing = observed.members().stream().anyMatch(Member::serves);
+        return (isServing || previousStatus.wasBootstrapped()) ? Boolean.TRUE : previousStatus.bootstrapped();
     }
 
     /**
@@ -210,61 +224,68 @@ public final class StatusReport {
      * must not replace data at the next one.
      */
     private Memory memory() {
-        boolean serves =
-                observed.leader().isPresent() && before.memory().restoreSource().isEmpty();
-        Memory last = desired.requests()
+        boolean isServing = observed.leader().isPresent()
+                && previousStatus.memory().restoreSource().isEmpty();
+        Memory baseMemory = desired.requests()
                 .restore()
-                .filter(request -> serves)
+                .filter(request -> isServing)
                 // Rollbacks and cancellations are marked as handled only by their own steps.
                 .filter(request -> !RollbackRequest.isRollbackRequested(request) && !Requests.cancelsRestore(request))
-                .map(before.memory()::handledRestore)
-                .orElse(before.memory());
+                .map(previousStatus.memory()::handledRestore)
+                .orElse(previousStatus.memory());
         if (!decision.isDone()) {
-            return Stop.lastVersion(situation).map(last::running).orElse(last);
+            return Stop.lastVersion(situation).map(baseMemory::running).orElse(baseMemory);
         }
-        Memory done = desired.requests().reconcileNow().map(last::handled).orElse(last);
-        if (before.memory().keepsStopped()) {
+        Memory settledMemory =
+                desired.requests().reconcileNow().map(baseMemory::handled).orElse(baseMemory);
+        if (previousStatus.memory().keepsStopped()) {
             // No server has run the spec that was pushed during the stop.
-            return done;
+            return settledMemory;
         }
         return observed.target()
-                .map(target -> done.sanityTestedAt(target.id()))
-                .orElse(done)
+                .map(target -> settledMemory.sanityTestedAt(target.id()))
+                .orElse(settledMemory)
                 .running(desired.spec().version());
     }
 
     private RolloutStatus rollout() {
-        int outdated = situation.plan().restarts().size();
+        int outdatedCount = situation.plan().restarts().size();
         return decision.accept(new Decision.Visitor<>() {
             @Override
             public RolloutStatus visit(Decision.Act act) {
-                return rollout(act.step().describe(), null, act.reason(), outdated);
+                return rollout(act.step().describe(), null, act.reason(), outdatedCount);
             }
 
             @Override
             public RolloutStatus visit(Decision.Wait wait) {
-                return rollout(null, wait.gate().toString(), wait.reason(), outdated);
+                return rollout(null, wait.gate().toString(), wait.reason(), outdatedCount);
             }
 
             @Override
             public RolloutStatus visit(Decision.Stalled stalled) {
-                return rollout(null, stalled.gate().toString(), stalled.reason() + waitingRelease(stalled), outdated);
+                return rollout(
+                        null,
+                        stalled.gate().toString(),
+                        stalled.reason() + describePendingRelease(stalled),
+                        outdatedCount);
             }
 
             @Override
             public RolloutStatus visit(Decision.Done done) {
-                return rollout(null, null, null, outdated);
+                return rollout(null, null, null, outdatedCount);
             }
 
             @Override
             public RolloutStatus visit(Decision.Refused refused) {
-                return rollout(null, Gate.REFUSED.toString(), refused.reason(), outdated);
+                return rollout(null, Gate.REFUSED.toString(), refused.reason(), outdatedCount);
             }
         });
     }
 
-    /** Mentions a pushed change that waits for the user, because it may fix a member that failed after the push. */
-    private String waitingRelease(Decision.Stalled stalled) {
+    /**
+     * Mentions a pushed change that is waiting for the user, because it may fix a member that failed after the push.
+     */
+    private String describePendingRelease(Decision.Stalled stalled) {
         return Release.heldBy(situation)
                 .filter(gate ->
                         stalled.gate() == Gate.SANITY_TEST || stalled.gate().isAboutMember())
@@ -273,34 +294,36 @@ public final class StatusReport {
                 .orElse("");
     }
 
-    private RolloutStatus rollout(String step, String gate, String reason, int outdated) {
-        return rollout(before.rollout(), step, gate, reason, now, outdated);
+    private RolloutStatus rollout(String step, String gate, String reason, int outdatedCount) {
+        return rollout(previousStatus.rollout(), step, gate, reason, now, outdatedCount);
     }
 
     private static RolloutStatus rollout(
-            RolloutStatus last, String step, String gate, String reason, String now, int outdated) {
-        boolean same = last != null && Objects.equals(step, last.step()) && Objects.equals(gate, last.gate());
-        return new RolloutStatus(step, gate, reason, same ? last.since() : now, outdated);
+            RolloutStatus lastRollout, String step, String gate, String reason, String now, int outdatedCount) {
+        boolean isUnchanged = lastRollout != null
+                && Objects.equals(step, lastRollout.step())
+                && Objects.equals(gate, lastRollout.gate());
+        return new RolloutStatus(step, gate, reason, isUnchanged ? lastRollout.since() : now, outdatedCount);
     }
 
     /** Whether two statuses differ only in their zxids, which change with every client write. */
-    public static boolean sameButForZxids(EnsembleStatus a, EnsembleStatus b) {
-        return withoutZxids(a).equals(withoutZxids(b));
+    public static boolean sameButForZxids(EnsembleStatus first, EnsembleStatus second) {
+        return withoutZxids(first).equals(withoutZxids(second));
     }
 
     private static EnsembleStatus withoutZxids(EnsembleStatus status) {
         List<MemberStatus> members = status.members().stream()
-                .map(m -> new MemberStatus(
-                        m.id(),
-                        m.name(),
-                        m.role(),
+                .map(member -> new MemberStatus(
+                        member.id(),
+                        member.name(),
+                        member.role(),
                         null,
-                        m.revision(),
-                        m.ready(),
-                        m.since(),
-                        m.drift(),
-                        m.driftOf(),
-                        m.node()))
+                        member.revision(),
+                        member.ready(),
+                        member.since(),
+                        member.drift(),
+                        member.driftOf(),
+                        member.node()))
                 .toList();
         return status.withMembers(members);
     }

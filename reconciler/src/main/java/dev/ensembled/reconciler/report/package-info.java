@@ -1,2 +1,2 @@
-/** Derives the status and the events from the observation and the decision; pure. Imports the packages before it. */
+/** Derives the status and the events from the observation and the decision, without side effects. */
 package dev.ensembled.reconciler.report;

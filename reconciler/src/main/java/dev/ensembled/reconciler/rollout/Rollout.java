@@ -18,11 +18,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides the next safe step for an ensemble from one observation. Pure: the same observation gives the same decision. Rules are those of
- * docs/invariants.md.
+ * Decides the next safe step for an ensemble from one observation. The decision has no side effects, and the same
+ * observation always gives the same decision. Rule numbers refer to docs/invariants.md.
  *
- * <p>In every {@link Mode}, {@linkplain MissingPods pods that the StatefulSet controller does not create} come first. The mode then selects the
- * rules, and the first rule that applies decides. {@linkplain DueBackup Scheduled backups} are decided separately.
+ * <p>In every {@link Mode}, {@linkplain MissingPods pods that the StatefulSet controller fails to create} come first.
+ * The mode then selects the rules, and the first matching rule decides. {@linkplain DueBackup Scheduled backups} are
+ * decided separately.
  */
 public final class Rollout {
     private Rollout() {}
@@ -33,11 +34,11 @@ public final class Rollout {
     }
 
     public static Decision next(Situation situation) {
-        Decision decision = MissingPods.next(situation).orElseGet(() -> byMode(situation));
+        Decision decision = MissingPods.next(situation).orElseGet(() -> decideByMode(situation));
         return Rejection.of(situation, decision).orElse(decision);
     }
 
-    private static Decision byMode(Situation situation) {
+    private static Decision decideByMode(Situation situation) {
         return switch (situation.mode()) {
             case NEW, STARTING, RUNNING ->
                 Rollback.answer(situation)

@@ -1,2 +1,5 @@
-/** What a process keeps in memory for each ensemble, and forgets when the ensemble is gone. Imports {@code spec}. */
+/**
+ * The in-memory state that a process keeps for each ensemble and discards when the ensemble is gone. This package
+ * imports {@code spec}.
+ */
 package dev.ensembled.reconciler.state;

@@ -15,15 +15,15 @@ record Episode(long count, long worst, Instant last) {
     static final Episode NONE = new Episode(0, 0, Instant.EPOCH);
 
     /** An episode ends after this long without an event. */
-    static final Duration QUIET = Duration.ofMinutes(3);
+    static final Duration QUIET_PERIOD = Duration.ofMinutes(3);
 
     Episode plus(long events, long value, Instant now) {
-        Episode ongoing = at(now);
-        return new Episode(ongoing.count + events, Math.max(ongoing.worst, value), now);
+        Episode currentEpisode = at(now);
+        return new Episode(currentEpisode.count + events, Math.max(currentEpisode.worst, value), now);
     }
 
     /** Returns this episode, or {@link #NONE} if it has ended. */
     Episode at(Instant now) {
-        return now.isBefore(last.plus(QUIET)) ? this : NONE;
+        return now.isBefore(last.plus(QUIET_PERIOD)) ? this : NONE;
     }
 }

@@ -39,95 +39,97 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
 
     /** Returns the finding for a sign; empty if the sign is fine. */
     public Optional<Finding> of(VitalSign sign) {
-        Optional<Finding> reported = observed.status()
+        Optional<Finding> reportedFinding = observed.status()
                 .condition(sign.condition())
                 .map(condition -> new Finding(condition.reason(), condition.message()));
-        boolean isReported = reported.isPresent();
-        Optional<Finding> whileNothingServes =
-                reported.filter(finding -> observed.members().stream().noneMatch(Member::serves));
+        boolean isReported = reportedFinding.isPresent();
+        Optional<Finding> findingDuringOutage =
+                reportedFinding.filter(finding -> observed.members().stream().noneMatch(Member::serves));
         // A server whose volume is full exits, and then reports nothing.
-        Optional<Finding> whileAMemberIsDown =
-                reported.filter(finding -> !observed.members().stream().allMatch(Member::serves));
-        Optional<Finding> untilConclusive = reported.filter(finding -> !trends.isConclusive(now));
+        Optional<Finding> findingWhileMemberDown =
+                reportedFinding.filter(finding -> !observed.members().stream().allMatch(Member::serves));
+        Optional<Finding> unconfirmedFinding = reportedFinding.filter(finding -> !trends.isConclusive(now));
         return switch (sign) {
-            case CERTIFICATE -> certificates();
-            case VOLUME -> volumes(reported).or(() -> untilConclusive).or(() -> whileAMemberIsDown);
-            case DISK -> fsyncs(isReported ? 1 : Limits.READINGS).or(() -> untilConclusive);
-            case HEAP -> heap(reported).or(() -> untilConclusive).or(() -> whileNothingServes);
+            case CERTIFICATE -> checkCertificates();
+            case VOLUME ->
+                checkVolumes(reportedFinding).or(() -> unconfirmedFinding).or(() -> findingWhileMemberDown);
+            case DISK -> checkFsyncs(isReported ? 1 : Limits.READINGS).or(() -> unconfirmedFinding);
+            case HEAP -> checkHeap(reportedFinding).or(() -> unconfirmedFinding).or(() -> findingDuringOutage);
             case CONNECTIONS ->
-                connections(isReported ? 1 : Limits.REJECTED_CONNECTIONS).or(() -> untilConclusive);
-            case BACKLOG -> backlog().or(() -> untilConclusive);
-            case ELECTIONS -> elections(reported).or(() -> untilConclusive);
-            case ZXID -> zxid().or(() -> whileNothingServes);
+                checkConnections(isReported ? 1 : Limits.REJECTED_CONNECTIONS).or(() -> unconfirmedFinding);
+            case BACKLOG -> checkBacklog().or(() -> unconfirmedFinding);
+            case ELECTIONS -> checkElections(reportedFinding).or(() -> unconfirmedFinding);
+            case ZXID -> zxid().or(() -> findingDuringOutage);
         };
     }
 
-    private Optional<Finding> certificates() {
-        List<CertificateInUse> overdue = observed.certificates().stream()
+    private Optional<Finding> checkCertificates() {
+        List<CertificateInUse> overdueCertificates = observed.certificates().stream()
                 .filter(certificate -> certificate.isOverdue(now))
                 .toList();
-        boolean expired = overdue.stream().anyMatch(certificate -> certificate.hasExpired(now));
-        String message =
-                overdue.stream().map(certificate -> certificate.problem(now)).collect(Collectors.joining("; "));
-        return overdue.isEmpty()
+        boolean hasExpired = overdueCertificates.stream().anyMatch(certificate -> certificate.hasExpired(now));
+        String message = overdueCertificates.stream()
+                .map(certificate -> certificate.problem(now))
+                .collect(Collectors.joining("; "));
+        return overdueCertificates.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(expired ? Finding.EXPIRED : "ExpiresSoon", message));
+                : Optional.of(new Finding(hasExpired ? Finding.EXPIRED : "ExpiresSoon", message));
     }
 
-    private Optional<Finding> volumes(Optional<Finding> reported) {
-        Level level = new Level(Limits.VOLUME_PERCENT, Limits.VOLUME_ALMOST_FULL_PERCENT, reported);
-        return above(level.limit(), member -> diskReport(member).percent()).map(found -> {
-            DiskReport fullest = diskReport(found.worst());
-            boolean isLog = spec.storage().log() != null && fullest.logPercent() > fullest.dataPercent();
+    private Optional<Finding> checkVolumes(Optional<Finding> reportedFinding) {
+        Level level = new Level(Limits.VOLUME_PERCENT, Limits.VOLUME_ALMOST_FULL_PERCENT, reportedFinding);
+        return findExcess(level.limit(), member -> diskReport(member).percent()).map(excess -> {
+            DiskReport fullestDisk = diskReport(excess.worst());
+            boolean isLog = spec.storage().log() != null && fullestDisk.logPercent() > fullestDisk.dataPercent();
             return new Finding(
-                    level.reason(found.value()),
+                    level.reason(excess.value()),
                     "%s: the %s volume is %d %% full (limit %d %%). %s"
                             .formatted(
-                                    found.names(),
+                                    excess.names(),
                                     isLog ? "log" : "data",
-                                    found.value(),
+                                    excess.value(),
                                     Limits.VOLUME_PERCENT,
-                                    Remedies.largerVolume(spec, isLog)));
+                                    Remedies.suggestLargerVolume(spec, isLog)));
         });
     }
 
-    /** A server that keeps losing its quorum answers no {@code mntr}, but logs each slow fsync. */
-    private Optional<Finding> fsyncs(int readings) {
-        return above(Limits.FSYNC.toMillis(), member -> {
-                    Episode counted = episode(member, MemberTrend::slowFsyncs);
-                    List<Long> logged = diskReport(member).slowFsyncMillis().stream()
+    /** A server that keeps losing its quorum does not respond to {@code mntr}, but it logs each slow fsync. */
+    private Optional<Finding> checkFsyncs(int readings) {
+        return findExcess(Limits.FSYNC.toMillis(), member -> {
+                    Episode slowFsyncEpisode = episode(member, MemberTrend::slowFsyncs);
+                    List<Long> loggedMillis = diskReport(member).slowFsyncMillis().stream()
                             .filter(millis -> millis >= Limits.FSYNC.toMillis())
                             .toList();
                     return Math.max(
-                            counted.count() >= readings ? counted.worst() : 0,
-                            logged.size() >= readings ? Collections.max(logged) : 0);
+                            slowFsyncEpisode.count() >= readings ? slowFsyncEpisode.worst() : 0,
+                            loggedMillis.size() >= readings ? Collections.max(loggedMillis) : 0);
                 })
-                .map(found -> new Finding(
+                .map(excess -> new Finding(
                         "SlowFsync",
                         String.format(
                                 Locale.ROOT,
                                 "%s: the disk is slow, an fsync takes up to %.1f s (limit %d s). %s",
-                                found.names(),
-                                found.value() / 1000.0,
+                                excess.names(),
+                                excess.value() / 1000.0,
                                 Limits.FSYNC.toSeconds(),
-                                Remedies.fasterDisk(spec))));
+                                Remedies.suggestFasterDisk(spec))));
     }
 
     /** The heap in use is mostly garbage, so the live data is estimated instead. */
-    private Optional<Finding> heap(Optional<Finding> reported) {
-        Level level = new Level(Limits.HEAP_PERCENT, Limits.HEAP_ALMOST_FULL_PERCENT, reported);
-        return above(level.limit(), member -> 100 * liveBytes(member) / heapBytes(member))
-                .map(found -> {
-                    Member worst = found.worst();
+    private Optional<Finding> checkHeap(Optional<Finding> reportedFinding) {
+        Level level = new Level(Limits.HEAP_PERCENT, Limits.HEAP_ALMOST_FULL_PERCENT, reportedFinding);
+        return findExcess(level.limit(), member -> 100 * liveBytes(member) / heapBytes(member))
+                .map(excess -> {
+                    Member worst = excess.worst();
                     return new Finding(
-                            level.reason(found.value()),
+                            level.reason(excess.value()),
                             "%s: znodes, watches and recent writes take about %d %% of the %d MiB heap (limit %d %%). %s"
                                     .formatted(
-                                            found.names(),
-                                            found.value(),
+                                            excess.names(),
+                                            excess.value(),
                                             heapBytes(worst) >> 20,
                                             Limits.HEAP_PERCENT,
-                                            Remedies.largerHeap(spec, heapBytes(worst), liveBytes(worst))));
+                                            Remedies.suggestLargerHeap(spec, heapBytes(worst), liveBytes(worst))));
                 });
     }
 
@@ -151,45 +153,46 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                 .orElseGet(() -> (long) ContainerMemory.heapMiB(spec.jvm().heap()) << 20);
     }
 
-    private Optional<Finding> connections(int limit) {
-        return above(limit, member -> episode(member, MemberTrend::rejections).count())
-                .map(found -> new Finding(
+    private Optional<Finding> checkConnections(int limit) {
+        return findExcess(limit, member -> episode(member, MemberTrend::rejections)
+                        .count())
+                .map(excess -> new Finding(
                         "AtLimit",
                         "%s: %d client connections were rejected %s"
-                                .formatted(found.names(), found.value(), Remedies.moreConnections(spec))));
+                                .formatted(excess.names(), excess.value(), Remedies.suggestMoreConnections(spec))));
     }
 
-    private Optional<Finding> backlog() {
-        return above(Limits.BACKLOG_REQUESTS, member -> {
+    private Optional<Finding> checkBacklog() {
+        return findExcess(Limits.BACKLOG_REQUESTS, member -> {
                     Episode backlog = episode(member, MemberTrend::backlog);
                     return backlog.count() >= Limits.READINGS ? backlog.worst() : 0;
                 })
-                .map(found -> new Finding(
+                .map(excess -> new Finding(
                         "Persistent",
                         "%s: up to %d requests are queued, and wait for more than %d s (limit %d requests). %s"
                                 .formatted(
-                                        found.names(),
-                                        found.value(),
+                                        excess.names(),
+                                        excess.value(),
                                         Limits.BACKLOG_WAIT.toSeconds(),
                                         Limits.BACKLOG_REQUESTS,
-                                        Remedies.lessLoad(spec))));
+                                        Remedies.suggestLessLoad(spec))));
     }
 
     /**
      * The count restarts when a pod is replaced, so a reported finding keeps its message until the count reaches the
      * limit again.
      */
-    private Optional<Finding> elections(Optional<Finding> reported) {
+    private Optional<Finding> checkElections(Optional<Finding> reportedFinding) {
         long count = trends.elections().at(now).count();
         if (count < Limits.ELECTIONS) {
-            return reported.filter(finding -> count > 0);
+            return reportedFinding.filter(finding -> count > 0);
         }
         return observed.leader()
                 .map(leader -> new Finding(
                         "Repeated",
                         "member %d leads after %d elections in a row, although no pod was replaced (limit %d). %s"
-                                .formatted(leader.id(), count, Limits.ELECTIONS, Remedies.steadierLeader(spec))))
-                .or(() -> reported);
+                                .formatted(leader.id(), count, Limits.ELECTIONS, Remedies.suggestElectionFixes(spec))))
+                .or(() -> reportedFinding);
     }
 
     /** All members share the leader's counter. */
@@ -197,8 +200,8 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         return observed.members().stream()
                 .filter(Member::serves)
                 .max(Comparator.comparing(Examination::zxid))
-                .flatMap(newest -> {
-                    long percent = 100 * (zxid(newest) % ZXIDS_PER_EPOCH) / ZXIDS_PER_EPOCH;
+                .flatMap(newestMember -> {
+                    long percent = 100 * (zxid(newestMember) % ZXIDS_PER_EPOCH) / ZXIDS_PER_EPOCH;
                     return percent < Limits.ZXID_PERCENT
                             ? Optional.empty()
                             : Optional.of(new Finding(
@@ -206,11 +209,11 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                                     "member %d has used %d %% of the zxids of its epoch (limit %d %%). %s"
                                             .formatted(
                                                     observed.leader()
-                                                            .orElse(newest)
+                                                            .orElse(newestMember)
                                                             .id(),
                                                     percent,
                                                     Limits.ZXID_PERCENT,
-                                                    Remedies.newEpoch(Trends.epoch(zxid(newest))))));
+                                                    Remedies.suggestNewEpoch(Trends.epoch(zxid(newestMember))))));
                 });
     }
 
@@ -226,7 +229,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         return member.instance().map(Instance::diskReport).orElse(DiskReport.NOTHING);
     }
 
-    private Optional<Excess> above(long limit, ToLongFunction<Member> measure) {
+    private Optional<Excess> findExcess(long limit, ToLongFunction<Member> measure) {
         List<Member> members = observed.members().stream()
                 .filter(member -> measure.applyAsLong(member) >= limit)
                 .toList();

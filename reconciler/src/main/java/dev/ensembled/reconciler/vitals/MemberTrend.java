@@ -34,37 +34,45 @@ record MemberTrend(
 
     /** The first reading is only a baseline, since its totals may be months old. */
     static MemberTrend first(Serving server, long cacheSize, Instant now) {
-        long cached = cachedSinceStart(server.load(), cacheSize);
-        return new MemberTrend(
-                now, server.since(), server.zxid(), server.load(), cached, Episode.NONE, Episode.NONE, Episode.NONE);
-    }
-
-    /** @param cacheSize how many transactions the server caches */
-    MemberTrend after(Serving server, long cacheSize, Instant now) {
-        Load next = server.load();
-        // Every real reading increases the response count, so an identical load is a repeated observation.
-        if (now.isBefore(read.plus(INTERVAL)) || next.equals(load)) {
-            return this;
-        }
-        long fsyncMillis = next.fsyncs().since(load.fsyncs()).mean();
-        long rejected = increase(load.rejectedConnections(), next.rejectedConnections());
+        long cachedBytes = cachedSinceStart(server.load(), cacheSize);
         return new MemberTrend(
                 now,
                 server.since(),
                 server.zxid(),
-                next,
+                server.load(),
+                cachedBytes,
+                Episode.NONE,
+                Episode.NONE,
+                Episode.NONE);
+    }
+
+    /** @param cacheSize how many transactions the server caches */
+    MemberTrend after(Serving server, long cacheSize, Instant now) {
+        Load newLoad = server.load();
+        // Every real reading increases the response count, so an identical load is a repeated observation.
+        if (now.isBefore(read.plus(INTERVAL)) || newLoad.equals(load)) {
+            return this;
+        }
+        long fsyncMillis = newLoad.fsyncs().since(load.fsyncs()).mean();
+        long newRejections = increase(load.rejectedConnections(), newLoad.rejectedConnections());
+        return new MemberTrend(
+                now,
+                server.since(),
+                server.zxid(),
+                newLoad,
                 cachedWriteBytesAfter(server, cacheSize),
                 fsyncMillis >= Limits.FSYNC.toMillis() ? slowFsyncs.plus(1, fsyncMillis, now) : slowFsyncs,
-                rejected > 0 ? rejections.plus(rejected, 0, now) : rejections,
-                backlogAfter(next, now));
+                newRejections > 0 ? rejections.plus(newRejections, 0, now) : rejections,
+                backlogAfter(newLoad, now));
     }
 
     /** A client that pipelines its requests keeps many of them outstanding, so the queue counts only if it also drains slowly. */
-    private Episode backlogAfter(Load next, Instant now) {
+    private Episode backlogAfter(Load newLoad, Instant now) {
         long millis = Duration.between(read, now).toMillis();
-        long drained = increase(load.responses(), next.responses()) * Limits.BACKLOG_WAIT.toMillis() / millis;
-        if (next.outstandingRequests() >= Math.max(Limits.BACKLOG_REQUESTS, drained)) {
-            return backlog.plus(1, next.outstandingRequests(), now);
+        long drainedRequests =
+                increase(load.responses(), newLoad.responses()) * Limits.BACKLOG_WAIT.toMillis() / millis;
+        if (newLoad.outstandingRequests() >= Math.max(Limits.BACKLOG_REQUESTS, drainedRequests)) {
+            return backlog.plus(1, newLoad.outstandingRequests(), now);
         }
         // Bursts that drain in between do not add up to a backlog.
         return backlog.count() < Limits.READINGS ? Episode.NONE : backlog;
@@ -72,17 +80,17 @@ record MemberTrend(
 
     /** New transactions evict a proportional share of the cached bytes. */
     private long cachedWriteBytesAfter(Serving server, long cacheSize) {
-        Load next = server.load();
-        Total added = next.writes().since(load.writes());
-        if (added.equals(next.writes()) && !server.since().equals(since)) {
-            return cachedSinceStart(next, cacheSize);
+        Load newLoad = server.load();
+        Total newWrites = newLoad.writes().since(load.writes());
+        if (newWrites.equals(newLoad.writes()) && !server.since().equals(since)) {
+            return cachedSinceStart(newLoad, cacheSize);
         }
         // A transaction may have many writes. Only zxids count transactions, and only within an epoch.
         long transactions = Trends.epoch(server.zxid()) == Trends.epoch(zxid)
                         && server.since().equals(since)
                 ? Math.max(0, server.zxid() - zxid)
-                : added.count();
-        long bytes = heapOfWrites(added.sum(), next.dataBytes() - load.dataBytes());
+                : newWrites.count();
+        long bytes = heapUsedByWrites(newWrites.sum(), newLoad.dataBytes() - load.dataBytes());
         return transactions > cacheSize
                 ? bytes / transactions * cacheSize
                 : cachedWriteBytes - cachedWriteBytes * transactions / Math.max(1, cacheSize) + bytes;
@@ -93,12 +101,14 @@ record MemberTrend(
      * cache.
      */
     private static long cachedSinceStart(Load load, long cacheSize) {
-        return load.writes().count() <= cacheSize ? heapOfWrites(load.writes().sum(), load.dataBytes()) : 0;
+        return load.writes().count() <= cacheSize
+                ? heapUsedByWrites(load.writes().sum(), load.dataBytes())
+                : 0;
     }
 
     /** A cached transaction holds its data twice, but shares one copy with the znode until the znode changes. */
-    private static long heapOfWrites(long bytes, long growthOfData) {
-        return 2 * bytes - Math.max(0, Math.min(bytes, growthOfData));
+    private static long heapUsedByWrites(long bytes, long dataGrowth) {
+        return 2 * bytes - Math.max(0, Math.min(bytes, dataGrowth));
     }
 
     /** A counter that has decreased was reset. */

@@ -12,21 +12,21 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The advice for each finding. Each text ends with YAML that can be merged into the ensemble's file. */
+/** The advice for each finding. Each message ends with YAML that can be merged into the ensemble's file. */
 final class Remedies {
-    private static final String SERVER = "zookeeper";
+    private static final String SERVER_CONTAINER = "zookeeper";
     private static final long DEFAULT_MAX_CLIENT_CONNECTIONS = 60;
     private static final long DEFAULT_SYNC_LIMIT = 5;
 
     private Remedies() {}
 
-    static String largerVolume(EnsembleSpec spec, boolean isLog) {
-        String size = "size: " + doubled(spec.storage().bytes(isLog));
+    static String suggestLargerVolume(EnsembleSpec spec, boolean isLog) {
+        String size = "size: " + doubleSize(spec.storage().bytes(isLog));
         return "A server exits when its volume is full. Expand the volumes: "
                 + snippet("storage", isLog ? "log: {" + size + "}" : size);
     }
 
-    static String fasterDisk(EnsembleSpec spec) {
+    static String suggestFasterDisk(EnsembleSpec spec) {
         // An existing volume gets a different class only by being replaced.
         String replacement = spec.storage().log() == null ? "" : ", replacement: Rolling";
         return "Every write waits for it. Raise the volume's IOPS, or stop other workloads on that disk. Once the ensemble"
@@ -36,13 +36,13 @@ final class Remedies {
                         "log: {size: " + spec.storage().size(true) + ", storageClassName: fast}" + replacement);
     }
 
-    static String largerHeap(EnsembleSpec spec, long runningBytes, long liveBytes) {
+    static String suggestLargerHeap(EnsembleSpec spec, long runningBytes, long liveBytes) {
         String risk = "All servers hold the same data, so they run out of memory together. ";
         long pushedBytes = (long) ContainerMemory.heapMiB(spec.jvm().heap()) << 20;
         if (pushedBytes > runningBytes && 100 * liveBytes / pushedBytes < Limits.HEAP_PERCENT) {
             return risk + "The spec already has a heap of " + spec.jvm().heap() + ": let its rolling restart proceed";
         }
-        String heap = doubled(Math.max(runningBytes, liveBytes));
+        String heap = doubleSize(Math.max(runningBytes, liveBytes));
         // Memory that the spec sets explicitly does not grow with the heap.
         boolean setsMemory = resource(spec, ResourceRequirements::getLimits, "memory")
                 .or(() -> resource(spec, ResourceRequirements::getRequests, "memory"))
@@ -53,22 +53,22 @@ final class Remedies {
     }
 
     /**
-     * The text starts with both limits, because ZooKeeper's counter does not distinguish them. Zero means unlimited.
+     * The message starts with both limits, because ZooKeeper's counter does not distinguish them. Zero means unlimited.
      */
-    static String moreConnections(EnsembleSpec spec) {
+    static String suggestMoreConnections(EnsembleSpec spec) {
         long perAddress = setting(spec, "maxClientCnxns", DEFAULT_MAX_CLIENT_CONNECTIONS);
         long total = setting(spec, "maxCnxns", 0);
-        return "(limit " + limit(perAddress) + " per client address, " + limit(total)
+        return "(limit " + formatLimit(perAddress) + " per client address, " + formatLimit(total)
                 + " in all). The server's log names the client. Fix a client that leaks connections, or allow more: "
                 + snippet(
                         "config", "maxClientCnxns: " + 2 * perAddress + (total > 0 ? ", maxCnxns: " + 2 * total : ""));
     }
 
-    private static String limit(long connections) {
+    private static String formatLimit(long connections) {
         return connections == 0 ? "none" : Long.toString(connections);
     }
 
-    static String lessLoad(EnsembleSpec spec) {
+    static String suggestLessLoad(EnsembleSpec spec) {
         Optional<BigDecimal> limit = resource(spec, ResourceRequirements::getLimits, "cpu");
         long cores = limit.or(() -> resource(spec, ResourceRequirements::getRequests, "cpu"))
                 .map(amount -> amount.setScale(0, RoundingMode.CEILING).longValue())
@@ -81,7 +81,7 @@ final class Remedies {
             EnsembleSpec spec, Function<ResourceRequirements, Map<String, Quantity>> kind, String name) {
         return Stream.ofNullable(spec.podTemplate().getSpec())
                 .flatMap(pod -> pod.getContainers().stream())
-                .filter(container -> SERVER.equals(container.getName()) && container.getResources() != null)
+                .filter(container -> SERVER_CONTAINER.equals(container.getName()) && container.getResources() != null)
                 .flatMap(server ->
                         Stream.ofNullable(kind.apply(server.getResources()).get(name)))
                 .findFirst()
@@ -89,17 +89,17 @@ final class Remedies {
     }
 
     private static String resources(String amount, boolean withLimit) {
-        return "podTemplate: {spec: {containers: [{name: " + SERVER + ", resources: {requests: {" + amount + "}"
-                + (withLimit ? ", limits: {" + amount + "}" : "") + "}}]}}";
+        return "podTemplate: {spec: {containers: [{name: " + SERVER_CONTAINER + ", resources: {requests: {" + amount
+                + "}" + (withLimit ? ", limits: {" + amount + "}" : "") + "}}]}}";
     }
 
-    static String steadierLeader(EnsembleSpec spec) {
+    static String suggestElectionFixes(EnsembleSpec spec) {
         return "Each election stops all writes. Check the servers for restarts, CPU throttling, long garbage collections and"
                 + " packet loss. To tolerate longer pauses: "
                 + snippet("config", "syncLimit: " + 2 * setting(spec, "syncLimit", DEFAULT_SYNC_LIMIT));
     }
 
-    static String newEpoch(long epoch) {
+    static String suggestNewEpoch(long epoch) {
         return "When they run out, ZooKeeper forces an election. A rolling restart at a quiet time starts a new epoch: "
                 + snippet("podTemplate", "metadata: {annotations: {restart-after-epoch: \"" + epoch + "\"}}");
     }
@@ -109,7 +109,7 @@ final class Remedies {
     }
 
     /** Twice the size as a quantity, rounded up to a round number. */
-    private static String doubled(long bytes) {
+    private static String doubleSize(long bytes) {
         long mebibytes = ((2 * bytes + (64L << 20) - 1) >> 26) * 64;
         return mebibytes < 1024 ? mebibytes + "Mi" : (mebibytes + 1023) / 1024 + "Gi";
     }

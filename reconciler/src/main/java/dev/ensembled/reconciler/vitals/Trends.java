@@ -43,7 +43,7 @@ public final class Trends {
 
     /** Returns the trends with one more observation. */
     public Trends after(EnsembleSpec spec, Observed observed, Instant now) {
-        Map<Integer, MemberTrend> updated = membersAfter(
+        Map<Integer, MemberTrend> updatedMembers = membersAfter(
                 DataSettings.number(spec, "commitLogCount").orElse(DEFAULT_COMMIT_LOG_COUNT), observed, now);
         int currentLineup = lineup(observed);
         long currentEpoch = observed.leader()
@@ -51,25 +51,27 @@ public final class Trends {
                 .map(leader -> epoch(leader.zxid()))
                 .orElse(epoch);
         if (currentLineup != lineup) {
-            return new Trends(currentLineup, now, currentEpoch, Episode.NONE, updated);
+            return new Trends(currentLineup, now, currentEpoch, Episode.NONE, updatedMembers);
         }
-        boolean unexplained = epoch != 0 && currentEpoch > epoch && now.isAfter(lineupSince.plus(GRACE_PERIOD));
-        Episode counted = unexplained ? elections.plus(1, 0, now) : elections;
-        return new Trends(lineup, lineupSince, Math.max(epoch, currentEpoch), counted, updated);
+        boolean isUnexplainedElection =
+                epoch != 0 && currentEpoch > epoch && now.isAfter(lineupSince.plus(GRACE_PERIOD));
+        Episode updatedElections = isUnexplainedElection ? elections.plus(1, 0, now) : elections;
+        return new Trends(lineup, lineupSince, Math.max(epoch, currentEpoch), updatedElections, updatedMembers);
     }
 
     private Map<Integer, MemberTrend> membersAfter(long cacheSize, Observed observed, Instant now) {
-        Map<Integer, MemberTrend> next = new HashMap<>();
+        Map<Integer, MemberTrend> newTrends = new HashMap<>();
         for (Member member : observed.members()) {
-            Optional<MemberTrend> known = of(member);
+            Optional<MemberTrend> previousTrend = of(member);
             member.server()
                     .serving()
-                    .map(server -> known.map(trend -> trend.after(server, cacheSize, now))
+                    .map(server -> previousTrend
+                            .map(trend -> trend.after(server, cacheSize, now))
                             .orElseGet(() -> MemberTrend.first(server, cacheSize, now)))
-                    .or(() -> known)
-                    .ifPresent(trend -> next.put(member.id(), trend));
+                    .or(() -> previousTrend)
+                    .ifPresent(trend -> newTrends.put(member.id(), trend));
         }
-        return next;
+        return newTrends;
     }
 
     private static int lineup(Observed observed) {
@@ -95,6 +97,6 @@ public final class Trends {
 
     /** Whether the same servers have been watched for long enough to conclude that a problem is gone. */
     boolean isConclusive(Instant now) {
-        return !now.isBefore(lineupSince.plus(Episode.QUIET));
+        return !now.isBefore(lineupSince.plus(Episode.QUIET_PERIOD));
     }
 }

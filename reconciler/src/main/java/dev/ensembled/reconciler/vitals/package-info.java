@@ -1,5 +1,5 @@
 /**
- * Findings about an ensemble that is at risk, such as a slow disk or a filling heap. Pure; no step depends on a
- * finding. Imports {@code spec} and {@code observed}.
+ * Detects risks to an ensemble, such as a slow disk or a filling heap. This package has no side effects, and no step
+ * depends on its findings. It imports {@code spec} and {@code observed}.
  */
 package dev.ensembled.reconciler.vitals;

@@ -335,11 +335,11 @@ class ManifestsTest {
         assertThat(server.path("env").toString())
                 .contains("\"TZ\"", "-Dsun.net.inetaddr.ttl=1")
                 .doesNotContain("hijacked");
-        assertThat(PodTemplate.entry(server.path("volumeMounts"), "mountPath", "/data")
+        assertThat(PodTemplate.findElement(server.path("volumeMounts"), "mountPath", "/data")
                         .path("name")
                         .asText())
                 .isEqualTo("data");
-        assertThat(PodTemplate.entry(server.path("volumeMounts"), "mountPath", "/extra")
+        assertThat(PodTemplate.findElement(server.path("volumeMounts"), "mountPath", "/extra")
                         .path("name")
                         .asText())
                 .isEqualTo("extra");

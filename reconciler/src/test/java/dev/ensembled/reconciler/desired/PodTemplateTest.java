@@ -96,7 +96,7 @@ class PodTemplateTest {
 
         assertThat(template.at("/spec/initContainers/0/securityContext").toString())
                 .isEqualTo("{\"allowPrivilegeEscalation\":false,\"capabilities\":{\"drop\":[\"ALL\"]}}");
-        assertThat(PodTemplate.entry(template.at("/spec/containers"), "name", "b")
+        assertThat(PodTemplate.findElement(template.at("/spec/containers"), "name", "b")
                         .path("securityContext")
                         .toString())
                 .isEqualTo("{\"allowPrivilegeEscalation\":false,\"capabilities\":"

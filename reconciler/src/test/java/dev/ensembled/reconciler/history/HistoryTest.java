@@ -243,7 +243,7 @@ class HistoryTest {
         assertThat(history.commits().get(0).done()).isNull();
         assertThat(history.commits().get(0).openHold()).isEmpty();
         assertThat(history.newest().orElseThrow())
-                .isEqualTo(RecordedCommit.begun("def", 8, Scene.NOW.plusSeconds(100), Optional.empty()));
+                .isEqualTo(RecordedCommit.start("def", 8, Scene.NOW.plusSeconds(100), Optional.empty()));
     }
 
     @Test
@@ -320,7 +320,9 @@ class HistoryTest {
         for (int hold = 0; hold < 330; hold++) {
             held(rolling(), hold % 2 == 0 ? Gate.WINDOW : Gate.BUDGET, false);
         }
-        assertThat(history.commits().stream().mapToInt(RecordedCommit::entries).sum())
+        assertThat(history.commits().stream()
+                        .mapToInt(RecordedCommit::entryCount)
+                        .sum())
                 .isEqualTo(History.MAX_ENTRIES);
         assertThat(history.commits()).hasSize(36);
     }
@@ -339,7 +341,7 @@ class HistoryTest {
             }
         }
 
-        assertThat(HistoryText.bytes(history)).isBetween(History.MAX_BYTES - 8000, History.MAX_BYTES);
+        assertThat(HistoryText.sizeInBytes(history)).isBetween(History.MAX_BYTES - 8000, History.MAX_BYTES);
         assertThat(history.commits()).hasSizeLessThan(12);
         assertThat(history.newest().orElseThrow().commit()).isEqualTo("commit-40");
         assertThat(history.commits())
@@ -354,10 +356,10 @@ class HistoryTest {
         }
 
         assertThat(history.commits()).singleElement().satisfies(only -> {
-            assertThat(only.entries()).isLessThanOrEqualTo(History.MAX_ENTRIES);
+            assertThat(only.entryCount()).isLessThanOrEqualTo(History.MAX_ENTRIES);
             assertThat(only.steps().get(only.steps().size() - 1).startedAt()).isEqualTo(now.minusSeconds(1));
         });
-        assertThat(HistoryText.bytes(history)).isLessThanOrEqualTo(History.MAX_BYTES);
+        assertThat(HistoryText.sizeInBytes(history)).isLessThanOrEqualTo(History.MAX_BYTES);
     }
 
     private static Scene rolling() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RecordedChangesTest {
     private static RecordedCommit commit(RecordedChanges changes) {
-        return RecordedCommit.begun("abc", 1, Instant.parse("2026-03-01T12:00:00Z"), Optional.of(changes));
+        return RecordedCommit.start("abc", 1, Instant.parse("2026-03-01T12:00:00Z"), Optional.of(changes));
     }
 
     @Test
@@ -41,6 +41,7 @@ class RecordedChangesTest {
         assertThat(changes.fields())
                 .extracting(FieldChange::after)
                 .allSatisfy(text -> assertThat(text).hasSize(200).endsWith("..."));
-        assertThat(HistoryText.bytes(new History(List.of(commit(changes))))).isLessThan(History.MAX_BYTES / 2);
+        assertThat(HistoryText.sizeInBytes(new History(List.of(commit(changes)))))
+                .isLessThan(History.MAX_BYTES / 2);
     }
 }

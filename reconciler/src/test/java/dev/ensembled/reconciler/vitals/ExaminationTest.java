@@ -305,10 +305,10 @@ class ExaminationTest {
                 .resource()
                 .getSpec();
 
-        assertThat(Remedies.largerHeap(spec, 1024 * MIB, 800 * MIB))
+        assertThat(Remedies.suggestLargerHeap(spec, 1024 * MIB, 800 * MIB))
                 .contains("heap: 2Gi", "requests: {memory: 2752Mi}, limits: {memory: 2752Mi}");
-        assertThat(Remedies.lessLoad(spec)).contains("requests: {cpu: 4}, limits: {cpu: 4}");
-        assertThat(Remedies.largerHeap(spec, 128 * MIB, 100 * MIB)).contains("already has a heap of 1Gi");
+        assertThat(Remedies.suggestLessLoad(spec)).contains("requests: {cpu: 4}, limits: {cpu: 4}");
+        assertThat(Remedies.suggestLargerHeap(spec, 128 * MIB, 100 * MIB)).contains("already has a heap of 1Gi");
     }
 
     @Test

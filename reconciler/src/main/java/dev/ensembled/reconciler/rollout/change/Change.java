@@ -53,22 +53,22 @@ public final class Change {
             Release::next,
             Release::saveData,
             Change::applyObjects,
-            VolumeGrowth::begin,
+            VolumeGrowth::recreateForMissingVolume,
             VolumeGrowth::expand,
             Change::createChroot);
 
-    private static final List<GateCheck> SECRETS = List.of(
-            new GateCheck(Gate.CERTIFICATE, Change::renewalIsAccepted),
+    private static final List<GateCheck> SECRET_GATES = List.of(
+            new GateCheck(Gate.CERTIFICATE, Change::checkCertificateRenewal),
             new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted));
 
     private Change() {}
 
-    /** Returns the next step that stops no server; empty if there is none, or all are rejected. */
+    /** Returns the next step that does not stop a server; empty if there is none, or all such steps were rejected. */
     public static Optional<Decision> prepare(Situation situation) {
         return situation.refusal().isPresent() ? Optional.empty() : Rejection.skipping(situation, PREPARATIONS);
     }
 
-    /** Returns the next step for an ensemble at full strength, or the gate that holds it. */
+    /** Returns the next step for a fully healthy ensemble, or the gate that blocks it. */
     public static Decision next(Situation situation) {
         return situation
                 .refusal()
@@ -79,9 +79,10 @@ public final class Change {
                 .or(() -> Stop.requested(situation))
                 .or(() -> Reconfiguration.next(situation))
                 .or(() -> scaleDown(situation))
-                .or(() -> VolumeGrowth.finish(situation))
-                .or(() -> GateCheck.firstClosed(SECRETS, situation))
-                .or(() -> situation.plan().restarts().stream().findFirst().map(next -> restart(situation, next)))
+                .or(() -> VolumeGrowth.finishExpansion(situation))
+                .or(() -> GateCheck.firstClosed(SECRET_GATES, situation))
+                .or(() ->
+                        situation.plan().restarts().stream().findFirst().map(outdated -> restart(situation, outdated)))
                 .or(() -> VolumeReplacement.next(situation))
                 .or(() -> Reconfiguration.closePlainPort(situation))
                 .or(() -> Rejection.any(situation))
@@ -108,16 +109,16 @@ public final class Change {
      */
     private static Optional<Decision> createChroot(Situation situation) {
         Memory memory = situation.observed().status().memory();
-        List<String> missing = situation.desired().spec().chroots().stream()
+        List<String> missingChroots = situation.desired().spec().chroots().stream()
                 .filter(path -> !memory.chroots().contains(path))
                 .toList();
-        if (missing.isEmpty()
+        if (missingChroots.isEmpty()
                 || situation.mode() == Mode.RESTORING
                 || !situation.hasQuorum()
                 || situation.membership().filter(situation::isSanityTested).isEmpty()) {
             return Optional.empty();
         }
-        return situation.observed().leader().flatMap(Member::clientAddress).flatMap(leader -> missing.stream()
+        return situation.observed().leader().flatMap(Member::clientAddress).flatMap(leader -> missingChroots.stream()
                 .<Decision>map(
                         path -> new Decision.Act(new EnsembleStep.CreateChroot(path, leader), "spec.chroots lists it"))
                 .filter(decision -> Rejection.of(situation, decision).isEmpty())
@@ -125,18 +126,18 @@ public final class Change {
     }
 
     private static Optional<Decision> scaleDown(Situation situation) {
-        int wanted = situation.replicas();
+        int desiredReplicas = situation.replicas();
         Replicas replicas = situation.observed().replicas();
-        if (wanted >= replicas.count()) {
+        if (desiredReplicas >= replicas.count()) {
             return Optional.empty();
         }
         Decision scaleDown = new Decision.Act(
                 new EnsembleStep.ScaleDown(
                         replicas,
-                        wanted,
+                        desiredReplicas,
                         situation.observed().members().stream()
                                 .map(Member::id)
-                                .filter(id -> situation.desired().replicasUpTo(id) > wanted)
+                                .filter(id -> situation.desired().replicasUpTo(id) > desiredReplicas)
                                 .toList()),
                 "they are no longer members");
         return GateCheck.firstClosed(List.of(new GateCheck(Gate.PAUSED, DisruptionGates::notPaused)), situation)
@@ -144,7 +145,7 @@ public final class Change {
     }
 
     /** Servers keep their current certificate, so a rejected renewal blocks restarts but not repairs. */
-    private static Optional<Closed> renewalIsAccepted(Situation situation) {
+    private static Optional<Closed> checkCertificateRenewal(Situation situation) {
         return situation.observed().certificates().stream()
                 .map(CertificateInUse::refusal)
                 .filter(refusal -> !refusal.isEmpty())
@@ -152,23 +153,23 @@ public final class Change {
                 .flatMap(Closed::stalled);
     }
 
-    private static Decision restart(Situation situation, OutdatedMember next) {
-        Member member = next.member();
-        return EffectiveDrift.persisting(situation, next)
-                .or(() -> VolumeGrowth.persisting(situation, next))
+    private static Decision restart(Situation situation, OutdatedMember outdated) {
+        Member member = outdated.member();
+        return EffectiveDrift.stallIfPersistent(situation, outdated)
+                .or(() -> VolumeGrowth.checkRestartHelped(situation, outdated))
                 .or(() -> Upgrade.backup(situation))
-                .or(() -> Release.pending(situation))
+                .or(() -> Release.findPendingRelease(situation))
                 .or(() -> GateCheck.firstClosed(DisruptionGates.of(member), situation))
-                .orElseGet(() -> handsOff(situation, member)
+                .orElseGet(() -> shouldHandOff(situation, member)
                         ? Reconfiguration.handOff(situation, member)
-                        : Decision.Act.restart(next, member.id() + " is outdated, and all members are healthy"));
+                        : Decision.Act.restart(outdated, member.id() + " is outdated, and all members are healthy"));
     }
 
-    private static boolean handsOff(Situation situation, Member member) {
-        boolean others =
+    private static boolean shouldHandOff(Situation situation, Member member) {
+        boolean hasOtherVoters =
                 situation.quorum().filter(quorum -> quorum.voters().size() > 1).isPresent();
         return member.leads()
-                && others
+                && hasOtherVoters
                 && situation.desired().spec().rollout().handOffLeader()
                 && !situation.plan().leaderHasOtherCredentials();
     }

@@ -18,21 +18,21 @@ import java.util.Optional;
 final class EffectiveDrift {
     private EffectiveDrift() {}
 
-    static Optional<Decision> persisting(Situation situation, OutdatedMember outdated) {
+    static Optional<Decision> stallIfPersistent(Situation situation, OutdatedMember outdated) {
         if (!outdated.reasons().contains(RestartReason.EFFECTIVE_STATE_DRIFTED)) {
             return Optional.empty();
         }
         String drift =
                 EffectiveState.drift(situation.desired(), outdated.member()).orElse("");
-        return isOfItsImage(situation, outdated)
+        return isCausedByImageTag(situation, outdated)
                 ? Optional.of(new Decision.Stalled(
                         Gate.EFFECTIVE_STATE,
                         "member " + outdated.member().id() + " " + drift + ", as the tag of spec.image says. A restart"
                                 + " would not change that: make spec.image and spec.version agree"))
-                : afterRestart(situation, outdated, drift);
+                : stallIfRestartDidNotHelp(situation, outdated, drift);
     }
 
-    private static boolean isOfItsImage(Situation situation, OutdatedMember outdated) {
+    private static boolean isCausedByImageTag(Situation situation, OutdatedMember outdated) {
         EnsembleSpec spec = situation.desired().spec();
         ImageTag tag = ImageTag.of(spec.image());
         return tag.contradicts(spec.version())
@@ -43,7 +43,8 @@ final class EffectiveDrift {
                         .isPresent();
     }
 
-    private static Optional<Decision> afterRestart(Situation situation, OutdatedMember outdated, String drift) {
+    private static Optional<Decision> stallIfRestartDidNotHelp(
+            Situation situation, OutdatedMember outdated, String drift) {
         return situation.observed().status().members().stream()
                 .filter(status -> status.id() == outdated.member().id())
                 .filter(status -> drift.equals(status.drift()))

@@ -28,9 +28,9 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
     public static final String CONDITION = "FaultTolerant";
 
     /** Nodes fail far more often than zones, so one voter on a crowded node outweighs all voters sharing a zone. */
-    private static final int WEIGHT_OF_A_NODE = 100;
+    private static final int NODE_WEIGHT = 100;
 
-    /** The reasons of the condition. */
+    /** The possible reasons of the FaultTolerant condition. */
     public enum Reason {
         Spread,
         SharedNode,
@@ -48,7 +48,7 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
         }
     }
 
-    /** The reason and the message of the condition. */
+    /** The condition's reason and message. */
     public record Finding(Reason reason, String message) {}
 
     /** Returns what to report; empty where servers have no nodes, as in local mode. */
@@ -57,11 +57,12 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
         if (tolerance.nodes.isEmpty()) {
             return Optional.empty();
         }
-        Finding found = tolerance.finding();
-        return Optional.of(Rebalancing.heldBecause(situation)
-                .filter(held -> decision.isDone())
-                .map(held -> new Finding(found.reason(), found.message() + ". Not rebalanced: " + held))
-                .orElse(found));
+        Finding placementFinding = tolerance.finding();
+        return Optional.of(Rebalancing.findBlockReason(situation)
+                .filter(blockReason -> decision.isDone())
+                .map(blockReason -> new Finding(
+                        placementFinding.reason(), placementFinding.message() + ". Not rebalanced: " + blockReason))
+                .orElse(placementFinding));
     }
 
     static FaultTolerance of(Situation situation) {
@@ -75,18 +76,20 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
                 member.instance().flatMap(Instance::zone).ifPresent(zone -> zones.put(member.id(), zone));
             }
         }
-        boolean byZone = situation.desired().spec().placement().spreadBy().contains(Topology.ZONE)
-                && zones.size() == quorum.voters().size();
-        return new FaultTolerance(quorum, nodes, byZone ? zones : Map.of(), topology);
+        boolean isSpreadByZone =
+                situation.desired().spec().placement().spreadBy().contains(Topology.ZONE)
+                        && zones.size() == quorum.voters().size();
+        return new FaultTolerance(quorum, nodes, isSpreadByZone ? zones : Map.of(), topology);
     }
 
     /** Whether the spec spreads voters over zones, and there is more than one zone. */
-    boolean zonesCount() {
-        return !zones.isEmpty() && areSeveral(zones, topology.nodes().stream().flatMap(node -> node.zone().stream()));
+    boolean spreadsOverZones() {
+        return !zones.isEmpty()
+                && hasSeveralDomains(zones, topology.nodes().stream().flatMap(node -> node.zone().stream()));
     }
 
-    private static boolean areSeveral(Map<Integer, String> used, Stream<String> available) {
-        return Stream.concat(used.values().stream(), available)
+    private static boolean hasSeveralDomains(Map<Integer, String> usedDomains, Stream<String> availableDomains) {
+        return Stream.concat(usedDomains.values().stream(), availableDomains)
                         .distinct()
                         .limit(2)
                         .count()
@@ -98,43 +101,43 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
             return new Finding(Reason.Unscheduled, "not every voter is scheduled on a node");
         } else if (quorum.margin(quorum.voters()) < 1) {
             return new Finding(Reason.TooFewVoters, "the loss of one voter can cost the quorum, wherever it runs");
-        } else if (!areSeveral(nodes, topology.nodes().stream().map(Node::name))) {
+        } else if (!hasSeveralDomains(nodes, topology.nodes().stream().map(Node::name))) {
             return new Finding(
                     Reason.SingleNode,
                     describe("node", nodes)
                             + (topology.isKnown()
                                     ? ". There is no other node for them"
                                     : ". The daemon cannot read whether there are other nodes"));
-        } else if (!critical(nodes).isEmpty()) {
+        } else if (!findCriticalDomains(nodes).isEmpty()) {
             return new Finding(Reason.SharedNode, describe("node", nodes));
-        } else if (zonesCount() && !critical(zones).isEmpty()) {
+        } else if (spreadsOverZones() && !findCriticalDomains(zones).isEmpty()) {
             return new Finding(Reason.SharedZone, describe("zone", zones));
         }
         return new Finding(
-                Reason.Spread, "the quorum survives the loss of any one node" + (zonesCount() ? " or zone" : ""));
+                Reason.Spread, "the quorum survives the loss of any one node" + (spreadsOverZones() ? " or zone" : ""));
     }
 
     boolean isScheduled() {
         return nodes.size() == quorum.voters().size();
     }
 
-    private String describe(String kind, Map<Integer, String> places) {
-        return critical(places).entrySet().stream()
-                .map(place -> "the loss of " + kind + " " + place.getKey() + " (members "
-                        + place.getValue().stream().map(String::valueOf).collect(joining(", "))
+    private String describe(String kind, Map<Integer, String> domainsByVoter) {
+        return findCriticalDomains(domainsByVoter).entrySet().stream()
+                .map(domain -> "the loss of " + kind + " " + domain.getKey() + " (members "
+                        + domain.getValue().stream().map(String::valueOf).collect(joining(", "))
                         + ") would cost the quorum")
                 .collect(joining("; "));
     }
 
     /** Returns the nodes or zones whose loss would break the quorum, with their voters. */
-    private Map<String, Set<Integer>> critical(Map<Integer, String> places) {
+    private Map<String, Set<Integer>> findCriticalDomains(Map<Integer, String> domainsByVoter) {
         Map<String, Set<Integer>> voters = new TreeMap<>();
-        places.forEach((id, place) ->
-                voters.computeIfAbsent(place, first -> new TreeSet<>()).add(id));
-        voters.values().removeIf(lost -> {
-            Set<Integer> others = new HashSet<>(quorum.voters());
-            others.removeAll(lost);
-            return quorum.isFormedBy(others);
+        domainsByVoter.forEach((id, domain) ->
+                voters.computeIfAbsent(domain, key -> new TreeSet<>()).add(id));
+        voters.values().removeIf(lostVoters -> {
+            Set<Integer> remainingVoters = new HashSet<>(quorum.voters());
+            remainingVoters.removeAll(lostVoters);
+            return quorum.isFormedBy(remainingVoters);
         });
         return voters;
     }
@@ -144,19 +147,21 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
      * that the score changes when a voter moves, and not when other nodes come and go.
      */
     int crowding() {
-        return WEIGHT_OF_A_NODE * crowding(nodes) + crowding(zones);
+        return NODE_WEIGHT * crowding(nodes) + crowding(zones);
     }
 
-    private int crowding(Map<Integer, String> places) {
-        return critical(places).values().stream().mapToInt(Set::size).sum();
+    private int crowding(Map<Integer, String> domainsByVoter) {
+        return findCriticalDomains(domainsByVoter).values().stream()
+                .mapToInt(Set::size)
+                .sum();
     }
 
-    /** Returns the placement with this voter on that node. */
-    FaultTolerance moving(int voter, Node to) {
-        Map<Integer, String> otherNodes = new TreeMap<>(nodes);
-        Map<Integer, String> otherZones = new TreeMap<>(zones);
-        otherNodes.put(voter, to.name());
-        to.zone().ifPresent(zone -> otherZones.replace(voter, zone));
-        return new FaultTolerance(quorum, otherNodes, otherZones, topology);
+    /** Returns the placement that results from moving this voter to the given node. */
+    FaultTolerance withVoterOn(int voter, Node targetNode) {
+        Map<Integer, String> newNodes = new TreeMap<>(nodes);
+        Map<Integer, String> newZones = new TreeMap<>(zones);
+        newNodes.put(voter, targetNode.name());
+        targetNode.zone().ifPresent(zone -> newZones.replace(voter, zone));
+        return new FaultTolerance(quorum, newNodes, newZones, topology);
     }
 }

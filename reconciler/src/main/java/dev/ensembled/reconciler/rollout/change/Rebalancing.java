@@ -58,15 +58,15 @@ public final class Rebalancing {
         this.topology = situation.observed().topology();
     }
 
-    /** Returns the eviction; empty if none is needed, or it is held. */
+    /** Returns the eviction step; empty if no eviction is needed or it is blocked. */
     static Optional<Decision> next(Situation situation) {
         Rebalancing rebalancing = new Rebalancing(situation);
-        if (!rebalancing.isNeeded() || rebalancing.held().isPresent()) {
+        if (!rebalancing.isNeeded() || rebalancing.findBlocker().isPresent()) {
             return Optional.empty();
         }
-        return rebalancing.candidate().flatMap(member -> member.instance()
+        return rebalancing.findCandidate().flatMap(member -> member.instance()
                 .map(instance -> new Decision.Act(
-                        rebalancing.move(member, instance),
+                        rebalancing.buildMoveStep(member, instance),
                         rebalancing.placement.finding().message())));
     }
 
@@ -90,7 +90,7 @@ public final class Rebalancing {
         return desired.spec().placement().rebalances()
                 && rebalancing.isNeeded()
                 && placement.nodes().keySet().stream().anyMatch(voter -> observed.topology().nodes().stream()
-                        .anyMatch(node -> placement.moving(voter, node).crowding() < crowding));
+                        .anyMatch(node -> placement.withVoterOn(voter, node).crowding() < crowding));
     }
 
     /** Whether a follower is evicted now, unless another step comes first. */
@@ -99,22 +99,23 @@ public final class Rebalancing {
     }
 
     /** Returns why no follower is evicted although the quorum is at risk. */
-    static Optional<String> heldBecause(Situation situation) {
+    static Optional<String> findBlockReason(Situation situation) {
         Rebalancing rebalancing = new Rebalancing(situation);
-        return rebalancing.isNeeded() ? rebalancing.held() : Optional.empty();
+        return rebalancing.isNeeded() ? rebalancing.findBlocker() : Optional.empty();
     }
 
     /**
-     * Records lost volumes and the eviction that this decision attempts. Forgets an earlier attempt once it has helped.
+     * Records lost volumes and the eviction that this decision attempts. Clears an earlier attempt once it has improved
+     * the placement.
      */
-    public static Memory remember(Situation situation, Decision decision, Memory before) {
+    public static Memory remember(Situation situation, Decision decision, Memory previousMemory) {
         Rebalancing rebalancing = new Rebalancing(situation);
-        Memory memory = before.withLostVolumes(rebalancing.lostVolumes(before.lostVolumes(), decision));
-        Optional<Integer> evicted = decision.act()
+        Memory memory = previousMemory.withLostVolumes(rebalancing.lostVolumes(previousMemory.lostVolumes(), decision));
+        Optional<Integer> evictedMember = decision.act()
                 .filter(act -> act.step().rebalances())
                 .flatMap(act -> act.step().affectedMember());
-        if (evicted.isPresent() || (rebalancing.predatesThisVersion() && rebalancing.mayBeCrowded())) {
-            return memory.rebalancing(rebalancing.attempt(evicted.orElse(null)));
+        if (evictedMember.isPresent() || (rebalancing.predatesThisVersion() && rebalancing.mayBeCrowded())) {
+            return memory.rebalancing(rebalancing.buildAttempt(evictedMember.orElse(null)));
         }
         boolean hasHelped = memory.rebalance() != null
                 && decision.isDone()
@@ -123,23 +124,24 @@ public final class Rebalancing {
         return hasHelped ? memory.rebalancing(null) : memory;
     }
 
-    private List<LostVolume> lostVolumes(List<LostVolume> before, Decision decision) {
+    private List<LostVolume> lostVolumes(List<LostVolume> previousVolumes, Decision decision) {
         if (decision.isDone() && placement.finding().reason() == Reason.Spread) {
             return List.of();
         }
-        Map<String, LostVolume> byClaim = new TreeMap<>();
-        before.forEach(lost -> byClaim.put(lost.claim(), lost));
-        topology.lost().forEach((claim, node) -> byClaim.put(claim, new LostVolume(claim, node.name())));
-        return List.copyOf(byClaim.values());
+        Map<String, LostVolume> volumesByClaim = new TreeMap<>();
+        previousVolumes.forEach(lostVolume -> volumesByClaim.put(lostVolume.claim(), lostVolume));
+        topology.lost().forEach((claim, node) -> volumesByClaim.put(claim, new LostVolume(claim, node.name())));
+        return List.copyOf(volumesByClaim.values());
     }
 
-    /** A stopgap volume need not be retained (docs/invariants.md, rule 9). */
-    private Step move(Member member, Instance instance) {
+    /** A temporary replacement volume need not be retained (docs/invariants.md, rule 9). */
+    private Step buildMoveStep(Member member, Instance instance) {
         List<RestartReason> reasons = List.of(RestartReason.REBALANCE);
-        List<String> retained =
-                claims(member).stream().filter(claim -> !isStopgap(claim)).toList();
+        List<String> retainedClaims = claims(member).stream()
+                .filter(claim -> !isTemporaryReplacement(claim))
+                .toList();
         return needsNewVolumes(member)
-                ? new MemberStep.ReplaceVolumes(member.id(), instance, false, claims(member), retained, reasons)
+                ? new MemberStep.ReplaceVolumes(member.id(), instance, false, claims(member), retainedClaims, reasons)
                 : new MemberStep.Restart(member.id(), instance, false, reasons);
     }
 
@@ -150,16 +152,16 @@ public final class Rebalancing {
     private boolean canMove(Member member) {
         return !needsNewVolumes(member)
                 || (situation.desired().spec().storage().replacement() == Replacement.Rolling
-                        && claims(member).stream().anyMatch(this::isStopgap));
+                        && claims(member).stream().anyMatch(this::isTemporaryReplacement));
     }
 
     /** Whether this is a local volume that has replaced one on a deleted node. */
-    private boolean isStopgap(String claim) {
+    private boolean isTemporaryReplacement(String claim) {
         String node = topology.local().get(claim);
         return node != null
                 && situation.observed().status().memory().lostVolumes().stream()
-                        .anyMatch(lost ->
-                                lost.claim().equals(claim) && !lost.node().equals(node));
+                        .anyMatch(lostVolume -> lostVolume.claim().equals(claim)
+                                && !lostVolume.node().equals(node));
     }
 
     private List<String> claims(Member member) {
@@ -177,26 +179,27 @@ public final class Rebalancing {
         return !placement.nodes().isEmpty() && (placement.crowding() > 0 || !topology.isKnown());
     }
 
-    private Optional<String> held() {
+    private Optional<String> findBlocker() {
         if (!situation.desired().spec().placement().rebalances()) {
             return Optional.of("spec.placement.rebalance is false");
         } else if (!topology.isKnown()) {
             return Optional.of("the daemon cannot read nodes (docs/nodes.md#permissions)");
         }
-        Optional<Member> candidate = candidate();
-        return drain().or(() -> candidate.isEmpty()
+        Optional<Member> candidate = findCandidate();
+        return describeRecentDrain()
+                .or(() -> candidate.isEmpty()
                         ? Optional.of("no follower can move to a better node. Add a node or zone that the pods and"
                                 + " their volumes can use (docs/nodes.md#rebalancing)")
                         : Optional.empty())
-                .or(() -> candidate.flatMap(this::tiedToItsNode))
-                .or(this::alreadyTried)
-                .or(this::recentStart)
+                .or(() -> candidate.flatMap(this::describeNodeBinding))
+                .or(this::describeEarlierAttempt)
+                .or(this::describeRecentStart)
                 .or(() -> Rejection.ofRebalancing(situation).map(reason -> "the eviction was rejected: " + reason))
                 .or(() -> GateCheck.firstClosed(DisruptionGates.of(candidate.orElseThrow()), situation)
                         .map(Decision::reason));
     }
 
-    private Optional<String> tiedToItsNode(Member member) {
+    private Optional<String> describeNodeBinding(Member member) {
         return member.instance()
                 .filter(instance -> !canMove(member))
                 .map(instance -> "member " + member.id() + " could use a better node, but its volume is tied to node "
@@ -209,12 +212,12 @@ public final class Rebalancing {
      * Returns the follower whose move costs least and helps most. Its current node must be schedulable, in case no
      * better node has room.
      */
-    private Optional<Member> candidate() {
+    private Optional<Member> findCandidate() {
         Set<String> spreadBy = Set.copyOf(situation.desired().spec().placement().spreadBy());
-        boolean schedulerSpreads = spreadBy.contains(Topology.HOST) || placement.zonesCount();
+        boolean schedulerSpreads = spreadBy.contains(Topology.HOST) || placement.spreadsOverZones();
         return situation.observed().members().stream()
                 .filter(member -> schedulerSpreads && !member.leads())
-                .filter(member -> schedulable()
+                .filter(member -> schedulableNodes()
                         .anyMatch(node -> node.name().equals(placement.nodes().get(member.id()))))
                 .filter(member -> crowdingAfterMove(member) < placement.crowding())
                 .min(Comparator.comparing(this::needsNewVolumes)
@@ -224,29 +227,29 @@ public final class Rebalancing {
     }
 
     private int crowdingAfterMove(Member member) {
-        boolean isFree = needsNewVolumes(member);
-        Set<String> reachable = topology.reachable().getOrDefault(member.id(), Set.of());
-        return schedulable()
-                .filter(node -> isFree || reachable.contains(node.name()))
-                .mapToInt(node -> placement.moving(member.id(), node).crowding())
+        boolean canUseAnyNode = needsNewVolumes(member);
+        Set<String> reachableNodes = topology.reachable().getOrDefault(member.id(), Set.of());
+        return schedulableNodes()
+                .filter(node -> canUseAnyNode || reachableNodes.contains(node.name()))
+                .mapToInt(node -> placement.withVoterOn(member.id(), node).crowding())
                 .min()
                 .orElse(Integer.MAX_VALUE);
     }
 
-    private Stream<Node> schedulable() {
+    private Stream<Node> schedulableNodes() {
         return topology.nodes().stream().filter(Node::schedulable);
     }
 
     /** A node upgrade pauses between drains, so a drain still counts for one progress deadline after it finishes. */
-    private Optional<String> drain() {
+    private Optional<String> describeRecentDrain() {
         return Stream.concat(topology.nodes().stream(), topology.removed().stream())
                 .filter(node -> node.drained().filter(this::isRecent).isPresent())
                 .findFirst()
                 .map(node -> "node " + node.name() + " is being drained, or was within the progress deadline");
     }
 
-    /** A newly started daemon has not seen earlier drains, but it can see the young pods that they left. */
-    private Optional<String> recentStart() {
+    /** A newly started daemon has not seen earlier drains, but it can see the pods that they recently recreated. */
+    private Optional<String> describeRecentStart() {
         return situation.observed().members().stream()
                 .filter(member -> member.instance()
                         .map(Instance::created)
@@ -262,21 +265,23 @@ public final class Rebalancing {
                 .isBefore(time.plus(situation.desired().spec().rollout().progressDeadline()));
     }
 
-    private Optional<String> alreadyTried() {
-        RebalanceAttempt last = predatesThisVersion()
-                ? attempt(null)
+    private Optional<String> describeEarlierAttempt() {
+        RebalanceAttempt lastAttempt = predatesThisVersion()
+                ? buildAttempt(null)
                 : situation.observed().status().memory().rebalance();
-        if (last == null || placement.crowding() < last.crowding()) {
+        if (lastAttempt == null || placement.crowding() < lastAttempt.crowding()) {
             return Optional.empty();
         }
-        RebalanceAttempt again = attempt(last.member());
-        boolean wasNotEvicted = last.instance() != null && last.instance().equals(again.instance());
-        if (wasNotEvicted || !again.fingerprint().equals(last.fingerprint())) {
+        RebalanceAttempt newAttempt = buildAttempt(lastAttempt.member());
+        boolean wasNotEvicted =
+                lastAttempt.instance() != null && lastAttempt.instance().equals(newAttempt.instance());
+        if (wasNotEvicted || !newAttempt.fingerprint().equals(lastAttempt.fingerprint())) {
             return Optional.empty();
         }
-        return Optional.of((last.member() == null
+        return Optional.of((lastAttempt.member() == null
                         ? "an upgrade of ensembled restarts no server"
-                        : "member " + last.member() + " was evicted, and the scheduler found no better node. Check"
+                        : "member " + lastAttempt.member()
+                                + " was evicted, and the scheduler found no better node. Check"
                                 + " the free CPU and memory of the other nodes")
                 + ". To go ahead: "
                 + Requests.command(
@@ -294,24 +299,26 @@ public final class Rebalancing {
                 .anyMatch(member -> Boolean.TRUE.equals(member.ready()) && member.node() == null);
     }
 
-    /** Returns the record of an attempt to evict this member. A null member records a placement that is left alone. */
-    private RebalanceAttempt attempt(Integer evicted) {
+    /**
+     * Builds the record of an attempt to evict this member. A null member records a placement that is left unchanged.
+     */
+    private RebalanceAttempt buildAttempt(Integer evictedMember) {
         String instance = null;
-        StringBuilder others = new StringBuilder();
+        StringBuilder otherUids = new StringBuilder();
         for (Member member : situation.observed().members()) {
             String uid = member.instance().map(Instance::uid).orElse("none");
-            if (Objects.equals(evicted, member.id())) {
+            if (Objects.equals(evictedMember, member.id())) {
                 instance = uid;
             } else {
-                others.append(uid).append(' ');
+                otherUids.append(uid).append(' ');
             }
         }
         return new RebalanceAttempt(
-                evicted,
+                evictedMember,
                 instance,
                 placement.crowding(),
                 Digest.of(
-                        others.toString(),
+                        otherUids.toString(),
                         Long.toString(situation.desired().generation()),
                         situation.desired().requests().reconcileNow().orElse("")));
     }

@@ -63,7 +63,10 @@ public final class Release {
         this.revision = revision;
     }
 
-    /** Returns the step that writes the pod template; empty if there is nothing to release, or a gate holds it. */
+    /**
+     * Returns the step that writes the pod template; empty if there is nothing to release, or a gate blocks the
+     * release.
+     */
     static Optional<Decision> next(Situation situation) {
         return situation
                 .observed()
@@ -93,7 +96,9 @@ public final class Release {
                 .filter(backup -> backup.act().isPresent());
     }
 
-    /** Returns the gate that holds the release; empty if there is nothing to release, or nothing holds it. */
+    /**
+     * Returns the gate that blocks the release; empty if there is nothing to release, or the release is not blocked.
+     */
     public static Optional<Decision> heldBy(Situation situation) {
         return situation.observed().revisions().unreleased().flatMap(unreleased -> new Release(
                         situation, unreleased.revision())
@@ -104,21 +109,23 @@ public final class Release {
      * Returns the step or gate that must come before a restart onto the desired revision; empty if that revision is
      * released.
      */
-    static Optional<Decision> pending(Situation situation) {
+    static Optional<Decision> findPendingRelease(Situation situation) {
         return heldBy(situation).or(() -> next(situation));
     }
 
-    /** Returns the step that takes the pod template back to the tested revision; empty if it should stay. */
+    /**
+     * Returns the step that resets the pod template to the tested revision; empty if the template should stay as it is.
+     */
     public static Optional<Decision> withdraw(Situation situation) {
         Revisions revisions = situation.observed().revisions();
-        return revisions.fallback().flatMap(tested -> revisions
+        return revisions.fallback().flatMap(testedRevision -> revisions
                 .target()
                 .flatMap(target -> new Release(situation, target).reasonToWithdraw())
                 .flatMap(reason -> situation.observed().objects().stream()
                         .filter(ObjectState::isWorkload)
                         .findFirst()
-                        .map(workload ->
-                                new Decision.Act(new EnsembleStep.Withdraw(tested, workload.version()), reason))));
+                        .map(workload -> new Decision.Act(
+                                new EnsembleStep.Withdraw(testedRevision, workload.version()), reason))));
     }
 
     /**
@@ -134,15 +141,15 @@ public final class Release {
                 .isPresent();
     }
 
-    /** Whether this member runs the desired revision, which is not tested yet, and on which no member works. */
+    /** Whether this member is running an untested desired revision on which no member works. */
     public static boolean isFailingCanary(Situation situation, Member member) {
         return situation
                 .observed()
                 .revisions()
                 .desired()
-                .filter(wanted -> !situation.isTested(wanted.id()))
-                .map(wanted -> new Release(situation, wanted))
-                .filter(release -> release.runs(member) && release.isQuarantined())
+                .filter(desiredRevision -> !situation.isTested(desiredRevision.id()))
+                .map(desiredRevision -> new Release(situation, desiredRevision))
+                .filter(release -> release.runsRevision(member) && release.isQuarantined())
                 .isPresent();
     }
 
@@ -150,7 +157,7 @@ public final class Release {
      * Returns the pause, window or approval gate that blocks the restart of all these members; empty if any of them may
      * restart.
      */
-    static Optional<Decision> heldByUserGates(Situation situation, List<Member> members) {
+    static Optional<Decision> findClosedUserGate(Situation situation, List<Member> members) {
         List<Optional<Decision>> gates = members.stream()
                 .sorted(Plan.BY_COST)
                 .map(member -> GateCheck.firstClosed(DisruptionGates.userControlled(member), situation))
@@ -171,20 +178,20 @@ public final class Release {
             case NEW -> Optional.empty();
             case STOPPED -> situation.isBootstrapped() ? awaitStart() : Optional.empty();
             case STARTING ->
-                failedCanary()
+                checkCanaries()
                         .or(this::awaitRollback)
                         .or(this::awaitStartUnlessFailed)
                         .or(this::awaitPermission);
             case RUNNING, PREPARING_ROLLBACK ->
-                failedCanary().or(this::awaitRollback).or(this::awaitPermission);
+                checkCanaries().or(this::awaitRollback).or(this::awaitPermission);
             case RESTORING ->
                 situation.observed().status().wasBootstrapped()
-                        ? failedCanary().or(this::awaitRollback).or(this::awaitPermission)
+                        ? checkCanaries().or(this::awaitRollback).or(this::awaitPermission)
                         : Optional.empty();
         };
     }
 
-    private Optional<Decision> failedCanary() {
+    private Optional<Decision> checkCanaries() {
         return isQuarantined()
                 ? Optional.of(new Decision.Wait(
                         Gate.MEMBER_DOWN,
@@ -197,7 +204,7 @@ public final class Release {
         if (!isStoppedByRollback()) {
             return Optional.empty();
         }
-        return heldByUserGates(situation, others())
+        return findClosedUserGate(situation, otherMembers())
                 .or(() -> Optional.of(new Decision.Wait(Gate.RESTORE, "a rollback is in progress", Optional.empty())));
     }
 
@@ -208,7 +215,7 @@ public final class Release {
         }
         return Stop.holdsRelease(situation)
                 ? awaitStart()
-                : heldByUserGates(situation, others()).or(this::awaitBackup);
+                : findClosedUserGate(situation, otherMembers()).or(this::awaitBackup);
     }
 
     private static Optional<Decision> awaitStart() {
@@ -227,8 +234,8 @@ public final class Release {
     }
 
     /**
-     * Whether a rollback stops the servers. Until they serve again, all of them would start at once on this untested
-     * revision.
+     * Whether a rollback is stopping the servers. Until they are serving again, all of them would start at once on this
+     * untested revision.
      */
     private boolean isStoppedByRollback() {
         Memory memory = situation.observed().status().memory();
@@ -237,8 +244,10 @@ public final class Release {
             return false;
         }
         // The record outlives the rollback, and a later restore may need a new template.
-        String last = Objects.requireNonNullElse(memory.handledRestore(), "");
-        if (!rollback.inProgress() && !last.equals(rollback.request()) && !Requests.cancelsRestore(last)) {
+        String handledRequest = Objects.requireNonNullElse(memory.handledRestore(), "");
+        if (!rollback.inProgress()
+                && !handledRequest.equals(rollback.request())
+                && !Requests.cancelsRestore(handledRequest)) {
             return false;
         }
         return rollback.inProgress()
@@ -257,17 +266,17 @@ public final class Release {
     private Optional<String> reasonToWithdraw() {
         if (canaries().isEmpty()) {
             // After an eviction, the first pod on this revision may not exist yet.
-            boolean isAtRest = situation.counted().stream().allMatch(Member::isHealthy);
-            boolean isHeld = !situation.isReleased()
+            boolean allHealthy = situation.counted().stream().allMatch(Member::isHealthy);
+            boolean isBlocked = !situation.isReleased()
                     || situation.desired().spec().stopped()
                     || closedGate().isPresent();
-            return isAtRest && isHeld
+            return allHealthy && isBlocked
                     ? Optional.of(
                             "no server runs the revision " + revision.id() + ", and none may be restarted for it now")
                     : Optional.empty();
         }
         return canaries().stream()
-                .filter(member -> isQuarantined() && (hasFailed(member) || failsSanityTest(member)))
+                .filter(member -> isQuarantined() && (hasFailed(member) || isFailingSanityTest(member)))
                 .findFirst()
                 .map(member -> "member " + member.id() + " has failed on the revision " + revision.id());
     }
@@ -278,15 +287,17 @@ public final class Release {
      */
     private List<Member> canaries() {
         return situation.counted().stream()
-                .filter(member -> runs(member) && !member.lostItsData())
+                .filter(member -> runsRevision(member) && !member.lostItsData())
                 .toList();
     }
 
-    private List<Member> others() {
-        return situation.counted().stream().filter(member -> !runs(member)).toList();
+    private List<Member> otherMembers() {
+        return situation.counted().stream()
+                .filter(member -> !runsRevision(member))
+                .toList();
     }
 
-    private boolean runs(Member member) {
+    private boolean runsRevision(Member member) {
         return member.instance()
                 .filter(instance -> instance.aspects().equals(revision.aspects()))
                 .isPresent();
@@ -299,19 +310,19 @@ public final class Release {
     private boolean isQuarantined() {
         List<Member> canaries = canaries();
         boolean noneWorks = !canaries.isEmpty()
-                && canaries.stream().allMatch(member -> !member.isHealthy() || failsSanityTest(member));
+                && canaries.stream().allMatch(member -> !member.isHealthy() || isFailingSanityTest(member));
         boolean noneStarts = canaries.stream()
                 .flatMap(member -> member.instance().stream())
                 .allMatch(instance -> instance.problem() == Problem.IMAGE);
         return noneWorks
-                && others().stream()
+                && otherMembers().stream()
                         .filter(member -> member.instance()
                                 .map(instance -> situation.isTested(instance.revision()))
                                 .orElse(true))
                         .anyMatch(member -> noneStarts || !hasFailed(member));
     }
 
-    private boolean failsSanityTest(Member member) {
+    private boolean isFailingSanityTest(Member member) {
         return SanityFailures.keepsFailingThrough(situation, member) && !SanityFailures.passedBefore(situation);
     }
 
@@ -320,33 +331,33 @@ public final class Release {
      * because no others are replaced.
      */
     private boolean isFix() {
-        Instant pushed = pendingSince(situation, revision).map(Instant::parse).orElse(situation.now());
-        return others().stream()
+        Instant pushTime = pendingSince(situation, revision).map(Instant::parse).orElse(situation.now());
+        return otherMembers().stream()
                 .filter(member -> hasFailed(member) && !member.isUnknown() && !member.lostItsData())
                 .filter(member -> situation.pause().isEmpty()
                         || member.instance()
                                 .map(instance -> instance.phase() == Phase.PENDING)
                                 .orElse(true))
                 .flatMap(member -> downSince(member).stream())
-                .anyMatch(since -> !since.isAfter(pushed));
+                .anyMatch(since -> !since.isAfter(pushTime));
     }
 
-    /** Returns the memory with the digest of the template that waits for its release, if any. */
-    public static Memory remember(Situation situation, Memory before) {
-        return before.withPendingTemplate(heldBy(situation)
+    /** Returns the memory with the digest of the template that is waiting to be released, if any. */
+    public static Memory remember(Situation situation, Memory previousMemory) {
+        return previousMemory.withPendingTemplate(heldBy(situation)
                 .flatMap(gate -> situation.observed().revisions().desired())
                 .map(Release::digest)
                 .orElse(null));
     }
 
     /**
-     * Returns since when this revision has waited; empty if it was just pushed. A push needs both a new spec and a new template, because a
-     * template also changes with a Secret, and a spec may change in fields that no pod depends on.
+     * Returns when this revision started waiting; empty if it was just pushed. A push needs both a new spec and a new
+     * template, because a template also changes with a Secret, and a spec may change in fields that no pod depends on.
      */
     public static Optional<String> pendingSince(Situation situation, Revision revision) {
         EnsembleStatus status = situation.observed().status();
         return status.condition(PENDING)
-                .filter(condition -> isAbout(condition, status.memory(), digest(revision))
+                .filter(condition -> refersToTemplate(condition, status.memory(), digest(revision))
                         || Objects.equals(
                                 condition.observedGeneration(),
                                 situation.desired().generation()))
@@ -354,9 +365,9 @@ public final class Release {
     }
 
     /** If an older daemon wrote the status, or an older CRD pruned the field, the digest is only in the message. */
-    private static boolean isAbout(Condition pending, Memory memory, String digest) {
+    private static boolean refersToTemplate(Condition pendingCondition, Memory memory, String digest) {
         return memory.pendingTemplate() == null
-                ? pending.message().contains(digest)
+                ? pendingCondition.message().contains(digest)
                 : memory.pendingTemplate().equals(digest);
     }
 

@@ -11,11 +11,14 @@ import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.rollout.situation.Versions;
 import java.util.Optional;
 
-/** Saves the data before the first restart of an upgrade. {@link Versions} rejects downgrades, and {@link DisruptionGates} has the soak period. */
+/**
+ * Backs up the data before the first restart of an upgrade. {@link Versions} rejects downgrades, and {@link
+ * DisruptionGates} enforces the soak period.
+ */
 public final class Upgrade {
-    private static final String FIRST_WITH_SNAPSHOTS = "3.9";
+    private static final String MIN_SNAPSHOT_VERSION = "3.9";
     /** Older servers do not compress their snapshots. */
-    private static final String FIRST_WITH_BACKUPS = "3.6";
+    private static final String MIN_BACKUP_VERSION = "3.6";
 
     private Upgrade() {}
 
@@ -24,41 +27,45 @@ public final class Upgrade {
      * disk instead.
      */
     public static Optional<Decision> backup(Situation situation) {
-        String wanted = situation.desired().spec().version();
-        boolean alreadyStarted = Versions.upgraded(situation, wanted).findAny().isPresent();
-        // While no server answers, only the status shows whether this is an upgrade.
-        boolean ranAlready = situation.serving().isEmpty()
-                && wanted.equals(situation.observed().status().memory().version());
-        if (alreadyStarted
-                || ranAlready
+        String desiredVersion = situation.desired().spec().version();
+        boolean hasUpgradeStarted =
+                Versions.upgraded(situation, desiredVersion).findAny().isPresent();
+        // While no server is responding, only the status shows whether this is an upgrade.
+        boolean hasRunVersionBefore = situation.serving().isEmpty()
+                && desiredVersion.equals(situation.observed().status().memory().version());
+        if (hasUpgradeStarted
+                || hasRunVersionBefore
                 || (situation.isReleased() && situation.plan().restarts().isEmpty())) {
             return Optional.empty();
         }
         boolean hasBackups = situation.desired().spec().backup() != null
                 && situation.serving().stream()
-                        .allMatch(serving -> Versions.minor(serving.version()) >= Versions.minor(FIRST_WITH_BACKUPS));
-        return hasBackups ? DueBackup.beforeUpgrade(situation, wanted) : snapshot(situation, wanted);
+                        .allMatch(serving -> Versions.minor(serving.version()) >= Versions.minor(MIN_BACKUP_VERSION));
+        return hasBackups
+                ? DueBackup.beforeUpgrade(situation, desiredVersion)
+                : takeSnapshot(situation, desiredVersion);
     }
 
-    private static Optional<Decision> snapshot(Situation situation, String wanted) {
+    private static Optional<Decision> takeSnapshot(Situation situation, String desiredVersion) {
         boolean hasAdminServer =
                 "true".equals(situation.desired().spec().config().get("admin.enableServer"));
-        boolean taken = wanted.equals(situation.observed().status().memory().snapshotFor());
+        boolean hasSnapshot =
+                desiredVersion.equals(situation.observed().status().memory().snapshotFor());
         // A snapshot needs the super user, which the servers of a previous owner do not know.
-        if (!hasAdminServer || taken || situation.plan().hasServersFromPreviousOwner()) {
+        if (!hasAdminServer || hasSnapshot || situation.plan().hasServersFromPreviousOwner()) {
             return Optional.empty();
         }
         return situation.plan().restarts().stream()
                 .map(OutdatedMember::member)
                 .filter(member -> member.server()
                         .serving()
-                        .filter(serving -> Versions.minor(serving.version()) >= Versions.minor(FIRST_WITH_SNAPSHOTS))
+                        .filter(serving -> Versions.minor(serving.version()) >= Versions.minor(MIN_SNAPSHOT_VERSION))
                         .isPresent())
                 .filter(member -> member.clientAddress().isPresent())
                 .findFirst()
                 .map(member -> new Decision.Act(
-                        new MemberStep.Snapshot(member.id(), address(member), wanted),
-                        "the ensemble is about to be upgraded to " + wanted));
+                        new MemberStep.Snapshot(member.id(), address(member), desiredVersion),
+                        "the ensemble is about to be upgraded to " + desiredVersion));
     }
 
     private static HostPort address(Member member) {

@@ -38,12 +38,12 @@ final class VolumeGrowth {
     /** A volume that has not grown yet, and the instance that uses it. */
     private record Growing(Volume volume, Instance instance) {
 
-        boolean restartDidNotHelp() {
+        boolean isUnchangedAfterRestart() {
             return volume.hasNotGrownWith(instance);
         }
 
         String describe() {
-            String state = restartDidNotHelp()
+            String state = isUnchangedAfterRestart()
                     ? ": its server was restarted, and the volume has not grown"
                     : ": the volume has not grown yet";
             return volume.claim() + state + (volume.failure().isBlank() ? "" : ": " + volume.failure());
@@ -51,12 +51,12 @@ final class VolumeGrowth {
     }
 
     static Optional<Decision> expand(Situation situation) {
-        return kept(situation)
-                .filter(volume -> volume.requestedBytes() < wanted(situation, volume)
-                        || requestsMoreThanWanted(volume, wanted(situation, volume)))
+        return volumesInUse(situation)
+                .filter(volume -> volume.requestedBytes() < desiredBytes(situation, volume)
+                        || hasUnfulfillableRequest(volume, desiredBytes(situation, volume)))
                 .findFirst()
                 .map(volume -> new Decision.Act(
-                        new EnsembleStep.Expand(volume, wanted(situation, volume)),
+                        new EnsembleStep.Expand(volume, desiredBytes(situation, volume)),
                         "the spec asks for a larger volume"));
     }
 
@@ -64,23 +64,25 @@ final class VolumeGrowth {
      * Kubernetes permits lowering a request that the storage cannot fulfil, as long as the new request still makes the
      * volume grow.
      */
-    private static boolean requestsMoreThanWanted(Volume volume, long wanted) {
-        return !volume.failure().isBlank() && volume.requestedBytes() > wanted && volume.capacityBytes() < wanted;
+    private static boolean hasUnfulfillableRequest(Volume volume, long desiredSize) {
+        return !volume.failure().isBlank()
+                && volume.requestedBytes() > desiredSize
+                && volume.capacityBytes() < desiredSize;
     }
 
     /**
      * Recreates the StatefulSet at once if a server or a restore waits for a volume that was never provisioned. The
      * spec may still ask for different storage then, and no server can start until the claim templates match.
      */
-    static Optional<Decision> begin(Situation situation) {
+    static Optional<Decision> recreateForMissingVolume(Situation situation) {
         Set<Integer> instances = situation.observed().instances();
         Filling.State filling = situation.observed().backups().filling().state();
         boolean isNotRestored = situation.mode() == Mode.RESTORING
                 && (filling == Filling.State.FAILED || filling == Filling.State.NOT_BEGUN);
-        boolean missing = situation.observed().volumes().stream()
+        boolean isVolumeMissing = situation.observed().volumes().stream()
                 .anyMatch(volume ->
                         volume.capacityBytes() == 0 && (isNotRestored || instances.contains(volume.member())));
-        return missing
+        return isVolumeMissing
                 ? recreate(situation, "a server waits for a volume that the spec does not ask for")
                 : Optional.empty();
     }
@@ -89,26 +91,26 @@ final class VolumeGrowth {
         return situation.observed().objects().stream()
                 .filter(object -> object.state() == State.LAGGING)
                 .findFirst()
-                .map(set -> new Decision.Act(
-                        new EnsembleStep.RecreateStatefulSet(situation.replicas(), set.version()),
-                        reason + ", and " + set.label() + " still has the previous volume claim templates"));
+                .map(statefulSet -> new Decision.Act(
+                        new EnsembleStep.RecreateStatefulSet(situation.replicas(), statefulSet.version()),
+                        reason + ", and " + statefulSet.label() + " still has the previous volume claim templates"));
     }
 
     /**
      * Recreates the StatefulSet when the file systems have grown. The rollout waits for them only when no restart is
      * pending, because a restart may let them grow, and a failed expansion must not block other changes.
      */
-    static Optional<Decision> finish(Situation situation) {
-        List<Growing> growing = growing(situation);
-        if (growing.isEmpty()) {
+    static Optional<Decision> finishExpansion(Situation situation) {
+        List<Growing> growingVolumes = findGrowingVolumes(situation);
+        if (growingVolumes.isEmpty()) {
             return recreate(situation, "no volume is growing")
                     .map(step -> movesLog(situation)
-                            ? Release.heldByUserGates(situation, situation.counted())
+                            ? Release.findClosedUserGate(situation, situation.counted())
                                     .orElse(step)
                             : step);
         }
         return situation.plan().restarts().isEmpty()
-                ? Rejection.any(situation).or(() -> Optional.of(held(situation, growing)))
+                ? Rejection.any(situation).or(() -> Optional.of(waitOrStall(situation, growingVolumes)))
                 : Optional.empty();
     }
 
@@ -128,36 +130,38 @@ final class VolumeGrowth {
     }
 
     /** If one restart did not make a volume grow, further restarts would not either. */
-    static Optional<Decision> persisting(Situation situation, OutdatedMember next) {
-        List<Growing> unchanged =
-                growing(situation).stream().filter(Growing::restartDidNotHelp).toList();
-        return unchanged.isEmpty() || !next.reasons().equals(List.of(RestartReason.VOLUME_GROWS))
+    static Optional<Decision> checkRestartHelped(Situation situation, OutdatedMember outdated) {
+        List<Growing> unchangedVolumes = findGrowingVolumes(situation).stream()
+                .filter(Growing::isUnchangedAfterRestart)
+                .toList();
+        return unchangedVolumes.isEmpty() || !outdated.reasons().equals(List.of(RestartReason.VOLUME_GROWS))
                 ? Optional.empty()
-                : Optional.of(held(situation, unchanged));
+                : Optional.of(waitOrStall(situation, unchangedVolumes));
     }
 
     /** Stalls if the platform reports a failure, or if a restart did not help in time. Otherwise waits. */
-    private static Decision held(Situation situation, List<Growing> growing) {
-        String reason = growing.stream().map(Growing::describe).collect(joining("; "));
-        boolean failed =
-                growing.stream().anyMatch(each -> !each.volume().failure().isBlank());
-        Optional<Instant> deadline = growing.stream()
-                .filter(Growing::restartDidNotHelp)
-                .map(each -> each.instance()
+    private static Decision waitOrStall(Situation situation, List<Growing> growingVolumes) {
+        String reason = growingVolumes.stream().map(Growing::describe).collect(joining("; "));
+        boolean hasFailed = growingVolumes.stream()
+                .anyMatch(entry -> !entry.volume().failure().isBlank());
+        Optional<Instant> deadline = growingVolumes.stream()
+                .filter(Growing::isUnchangedAfterRestart)
+                .map(entry -> entry.instance()
                         .created()
                         .plus(situation.desired().spec().rollout().progressDeadline()))
                 .min(Instant::compareTo);
-        boolean late = deadline.filter(due -> !situation.now().isBefore(due)).isPresent();
-        return failed || late
+        boolean isOverdue =
+                deadline.filter(time -> !situation.now().isBefore(time)).isPresent();
+        return hasFailed || isOverdue
                 ? new Decision.Stalled(Gate.VOLUME_GROWTH, reason + ". Repair the storage; see the events of the PVC")
                 : new Decision.Wait(Gate.VOLUME_GROWTH, reason + "; see the events of the PVC", deadline);
     }
 
     /** Considers only volumes in use, because the file system of a leftover PVC grows only when it is mounted again. */
-    private static List<Growing> growing(Situation situation) {
-        return kept(situation)
+    private static List<Growing> findGrowingVolumes(Situation situation) {
+        return volumesInUse(situation)
                 .filter(volume -> volume.capacityBytes() > 0)
-                .filter(volume -> volume.capacityBytes() < wanted(situation, volume))
+                .filter(volume -> volume.capacityBytes() < desiredBytes(situation, volume))
                 .flatMap(volume -> situation.observed().members().stream()
                         .filter(member -> member.id() == volume.member())
                         .flatMap(member -> member.instance().stream())
@@ -166,7 +170,7 @@ final class VolumeGrowth {
     }
 
     /** Returns the volumes that stay in use: not replaced, not deleted, and not vacated by the transaction log. */
-    private static Stream<Volume> kept(Situation situation) {
+    private static Stream<Volume> volumesInUse(Situation situation) {
         boolean hasLog = situation.desired().spec().storage().log() != null;
         return situation.observed().volumes().stream()
                 .filter(volume -> hasLog || !volume.isLogVolume())
@@ -175,7 +179,7 @@ final class VolumeGrowth {
                         !VolumeReplacement.isReplaced(situation.desired().spec().storage(), volume));
     }
 
-    private static long wanted(Situation situation, Volume volume) {
+    private static long desiredBytes(Situation situation, Volume volume) {
         return situation.desired().spec().storage().bytes(volume.isLogVolume());
     }
 }

@@ -30,48 +30,51 @@ final class VolumeReplacement {
     private VolumeReplacement() {}
 
     /** Whether a volume will be replaced, now or once the StatefulSet has the new claim templates. */
-    static boolean isReplaced(StorageSpec wanted, Volume volume) {
-        boolean isLeft = volume.isLogVolume() && wanted.log() == null;
-        return wanted.replacement() == Replacement.Rolling
-                && !isLeft
-                && (volume.origin() == Origin.DELETED || cannotBecome(wanted, volume));
+    static boolean isReplaced(StorageSpec desiredStorage, Volume volume) {
+        boolean isUnusedLogVolume = volume.isLogVolume() && desiredStorage.log() == null;
+        return desiredStorage.replacement() == Replacement.Rolling
+                && !isUnusedLogVolume
+                && (volume.origin() == Origin.DELETED || isIncompatible(desiredStorage, volume));
     }
 
-    private static boolean cannotBecome(StorageSpec wanted, Volume volume) {
-        String storageClass = wanted.storageClassName(volume.isLogVolume());
-        boolean other = storageClass != null && !storageClass.equals(volume.storageClass());
+    private static boolean isIncompatible(StorageSpec desiredStorage, Volume volume) {
+        String storageClass = desiredStorage.storageClassName(volume.isLogVolume());
+        boolean hasDifferentClass = storageClass != null && !storageClass.equals(volume.storageClass());
         // After a failed expansion a PVC requests more than it has, and a provisioner may give more than was requested.
-        return other || Math.min(volume.requestedBytes(), volume.capacityBytes()) > wanted.bytes(volume.isLogVolume());
+        return hasDifferentClass
+                || Math.min(volume.requestedBytes(), volume.capacityBytes())
+                        > desiredStorage.bytes(volume.isLogVolume());
     }
 
     /**
-     * Returns the replacement of the next member's volumes, or the gate that holds it; empty if none is needed. PVCs
-     * that were created from the current claim templates are skipped, because their replacements would be identical.
+     * Returns the step that replaces the next member's volumes, or the gate that blocks it; empty if no replacement is
+     * needed. PVCs that were created from the current claim templates are skipped, because their replacements would be
+     * identical.
      */
     static Optional<Decision> next(Situation situation) {
-        return deletedClaim(situation).or(() -> nextMember(situation));
+        return stallOnDeletedClaim(situation).or(() -> replaceNextMember(situation));
     }
 
-    private static Optional<Decision> nextMember(Situation situation) {
+    private static Optional<Decision> replaceNextMember(Situation situation) {
         Set<Integer> instances = situation.observed().instances();
-        List<Volume> due = situation.observed().volumes().stream()
+        List<Volume> dueVolumes = situation.observed().volumes().stream()
                 .filter(volume -> instances.contains(volume.member()))
                 .filter(volume -> volume.origin() != Origin.PRESENT)
                 .filter(volume -> isReplaced(situation.desired().spec().storage(), volume))
                 .toList();
         return situation.observed().members().stream()
                 .filter(Member::serves)
-                .filter(member -> due.stream().anyMatch(volume -> volume.member() == member.id()))
+                .filter(member -> dueVolumes.stream().anyMatch(volume -> volume.member() == member.id()))
                 .min(Plan.BY_COST)
                 .flatMap(member -> member.instance().map(instance -> GateCheck.firstClosed(gates(member), situation)
-                        .orElseGet(() -> replace(member, instance, due))));
+                        .orElseGet(() -> replace(member, instance, dueVolumes))));
     }
 
     /**
      * The data of a deleted PVC exists only until its pod terminates, so ensembled does not restart that pod unless the
      * spec allows it.
      */
-    private static Optional<Decision> deletedClaim(Situation situation) {
+    private static Optional<Decision> stallOnDeletedClaim(Situation situation) {
         return situation.observed().volumes().stream()
                 .filter(volume -> volume.origin() == Origin.DELETED)
                 // The daemon itself deletes the PVCs of members that leave.
@@ -87,8 +90,8 @@ final class VolumeReplacement {
                                 + volume.member() + " a new volume"));
     }
 
-    private static Decision replace(Member member, Instance instance, List<Volume> due) {
-        List<String> claims = due.stream().map(Volume::claim).toList();
+    private static Decision replace(Member member, Instance instance, List<Volume> dueVolumes) {
+        List<String> claims = dueVolumes.stream().map(Volume::claim).toList();
         return new Decision.Act(
                 new MemberStep.ReplaceVolumes(member.id(), instance, member.leads(), claims, claims, List.of()),
                 "the spec asks for storage that these volumes cannot become");

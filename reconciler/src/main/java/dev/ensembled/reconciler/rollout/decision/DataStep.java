@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A step that tests, backs up or restores the data. The sanity test or a backup job takes it, not the platform. */
+/**
+ * A step that tests, backs up or restores the data. It is executed by the sanity test or a backup job rather than by
+ * the platform.
+ */
 public sealed interface DataStep extends Step {
 
     /**
@@ -29,15 +32,15 @@ public sealed interface DataStep extends Step {
 
         @Override
         public Optional<FailedSanityTest> failure(
-                EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
-            FailedSanityTest last = before.memory().failedSanityTest();
-            boolean failedBefore = last != null
-                    && Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(last.fingerprint()))
-                    && last.since() != null;
-            String since = failedBefore
-                    ? last.since()
+                EnsembleStatus previousStatus, boolean isWriterFailure, boolean refused, Instant now) {
+            FailedSanityTest lastFailure = previousStatus.memory().failedSanityTest();
+            boolean hasFailedBefore = lastFailure != null
+                    && Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(lastFailure.fingerprint()))
+                    && lastFailure.since() != null;
+            String since = hasFailedBefore
+                    ? lastFailure.since()
                     : now.truncatedTo(ChronoUnit.SECONDS).toString();
-            return Optional.of(new FailedSanityTest(fingerprint, since, ofWriter ? writer : reader, refused));
+            return Optional.of(new FailedSanityTest(fingerprint, since, isWriterFailure ? writer : reader, refused));
         }
 
         @Override
@@ -53,14 +56,14 @@ public sealed interface DataStep extends Step {
         /** If all members run the same revision, that revision has passed the test. */
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
-            Memory passed = status.memory().failing(null);
+            Memory clearedMemory = status.memory().failing(null);
             List<String> revisions = observed.members().stream()
                     .flatMap(member -> member.instance().stream())
                     .map(Instance::revision)
                     .distinct()
                     .toList();
             return status.withSanityTested(fingerprint)
-                    .withMemory(revisions.size() == 1 ? passed.sanityTestedAt(revisions.get(0)) : passed);
+                    .withMemory(revisions.size() == 1 ? clearedMemory.sanityTestedAt(revisions.get(0)) : clearedMemory);
         }
 
         @Override

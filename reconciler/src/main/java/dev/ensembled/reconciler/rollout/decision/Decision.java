@@ -11,7 +11,7 @@ public sealed interface Decision {
     /** Calls the method of the visitor for this kind of decision. */
     <T> T accept(Visitor<T> visitor);
 
-    /** The gate that is closed; empty if none is. */
+    /** Returns the closed gate, if any. */
     Optional<Gate> closedGate();
 
     /** A human-readable reason; empty if there is nothing to do. */
@@ -32,8 +32,8 @@ public sealed interface Decision {
         return false;
     }
 
-    /** Returns this decision with a different reason, if it waits or stalls at a gate. */
-    default Decision withReason(String other) {
+    /** Returns this decision with a different reason if it is waiting or stalled at a gate. */
+    default Decision withReason(String newReason) {
         return this;
     }
 
@@ -77,14 +77,14 @@ public sealed interface Decision {
     }
 
     /**
-     * A gate is closed; observe again when something changes, or at a time.
+     * A gate is closed. The ensemble is observed again when something changes, or at the given time.
      *
-     * @param until when the gate may open by the passing of time alone
+     * @param until the time at which the gate may open without any other change
      */
     record Wait(Gate gate, String reason, Optional<Instant> until) implements Decision {
         @Override
-        public Decision withReason(String other) {
-            return new Wait(gate, other, until);
+        public Decision withReason(String newReason) {
+            return new Wait(gate, newReason, until);
         }
 
         @Override
@@ -98,11 +98,11 @@ public sealed interface Decision {
         }
     }
 
-    /** A user must act, or push: no healthy member is restarted until then. */
+    /** A user must intervene or push a fix. No healthy member is restarted until then. */
     record Stalled(Gate gate, String reason) implements Decision {
         @Override
-        public Decision withReason(String other) {
-            return new Stalled(gate, other);
+        public Decision withReason(String newReason) {
+            return new Stalled(gate, newReason);
         }
 
         @Override

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A step that a platform takes on the ensemble's objects, volumes, membership or znodes. Rules are those of docs/invariants.md. */
+/**
+ * A step that a platform performs on the ensemble's objects, volumes, membership or znodes. Rule numbers refer to
+ * docs/invariants.md.
+ */
 public sealed interface EnsembleStep extends Step.OfPlatform {
 
     /**
@@ -67,7 +70,7 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
             return objects.stream()
                     .filter(object -> (object.state() == State.SURPLUS) == surplus)
                     .map(ObjectState::label)
-                    .reduce((all, label) -> all + ", " + label);
+                    .reduce((text, label) -> text + ", " + label);
         }
     }
 
@@ -114,7 +117,7 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
 
         @Override
         public Optional<Integer> affectedMember() {
-            return change.isOfAll() ? Optional.empty() : Optional.of(member);
+            return change.affectsAllMembers() ? Optional.empty() : Optional.of(member);
         }
 
         @Override
@@ -189,7 +192,7 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         }
 
         @Override
-        public EnsembleStatus recordIn(EnsembleStatus status, Observed seen) {
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observation) {
             return status.stopped(true);
         }
 
@@ -228,10 +231,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
     }
 
     /**
-     * Delete and create the StatefulSet around its running pods, since its volumeClaimTemplates are immutable.
+     * Delete and recreate the StatefulSet while keeping its pods running, because its volumeClaimTemplates are
+     * immutable.
      *
-     * @param replicas the minimum number of its replicas, also if the StatefulSet was deleted meanwhile
-     * @param observed the version in which the StatefulSet was observed
+     * @param replicas the minimum number of replicas, even if the StatefulSet was deleted in the meantime
+     * @param observed the observed version of the StatefulSet
      */
     record RecreateStatefulSet(int replicas, ObjectVersion observed) implements EnsembleStep {
         @Override
@@ -250,7 +254,7 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         }
     }
 
-    /** Create a znode for clients, and its parents, unless they exist. */
+    /** Create a znode for clients, including its parents, unless it already exists. */
     record CreateChroot(String path, HostPort leader) implements EnsembleStep {
         @Override
         public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
@@ -264,9 +268,9 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
 
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
-            Stream<String> created = Stream.concat(status.memory().chroots().stream(), Stream.of(path));
+            Stream<String> chrootPaths = Stream.concat(status.memory().chroots().stream(), Stream.of(path));
             return status.withMemory(
-                    status.memory().withChroots(created.distinct().sorted().toList()));
+                    status.memory().withChroots(chrootPaths.distinct().sorted().toList()));
         }
 
         @Override

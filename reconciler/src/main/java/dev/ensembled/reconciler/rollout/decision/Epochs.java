@@ -15,11 +15,14 @@ public final class Epochs {
     public static final long FAR_AHEAD = 1000;
 
     /** A zxid is a signed number. The margin leaves room for the elections after the restore. */
-    private static final long HIGHEST = Integer.MAX_VALUE - 1_000_000;
+    private static final long MAX_EPOCH = Integer.MAX_VALUE - 1_000_000;
 
     private Epochs() {}
 
-    /** The highest epoch in the status. The config version has the epoch of the leader that committed it, or that of the last restore. */
+    /**
+     * Returns the highest epoch in the status. The config version carries the epoch of the leader that committed it, or
+     * the epoch of the last restore.
+     */
     public static long known(EnsembleStatus status) {
         return LongStream.concat(
                         LongStream.of(Zxid.parse(status.configVersion())),
@@ -34,19 +37,23 @@ public final class Epochs {
         return known(status) + FAR_AHEAD;
     }
 
-    /** Returns the epoch for data with this zxid. The data may be ahead of the status, for example if it is another ensemble's. */
-    public static long forData(long planned, String zxid) {
-        return Math.max(planned, (Zxid.parse(zxid) >>> Integer.SIZE) + FAR_AHEAD);
+    /**
+     * Returns the epoch for data with this zxid. The data may be ahead of the status, for example if it comes from a
+     * different ensemble.
+     */
+    public static long forData(long plannedEpoch, String zxid) {
+        return Math.max(plannedEpoch, (Zxid.parse(zxid) >>> Integer.SIZE) + FAR_AHEAD);
     }
 
     /** Returns why servers cannot start with this data, and what to do; empty if they can. */
-    public static Optional<String> overflow(long planned, String zxid) {
-        long epoch = forData(planned, zxid);
-        if (epoch <= HIGHEST) {
+    public static Optional<String> overflow(long plannedEpoch, String zxid) {
+        long epoch = forData(plannedEpoch, zxid);
+        if (epoch <= MAX_EPOCH) {
             return Optional.empty();
         }
-        return Optional.of("the servers would need epoch " + epoch + ", and zxids overflow soon after epoch " + HIGHEST
-                + ": restore " + (forData(0, zxid) <= HIGHEST ? "a backup" : "an older backup")
-                + " into a new ensemble, and restart the clients (docs/backups.md#restore-into-a-new-ensemble)");
+        return Optional.of(
+                "the servers would need epoch " + epoch + ", and zxids overflow soon after epoch " + MAX_EPOCH
+                        + ": restore " + (forData(0, zxid) <= MAX_EPOCH ? "a backup" : "an older backup")
+                        + " into a new ensemble, and restart the clients (docs/backups.md#restore-into-a-new-ensemble)");
     }
 }

@@ -5,25 +5,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a sanity test holds for. The status stores it as {@code INSTANCES@EPOCH/VERSION}. The epoch precedes the slash because older daemons and
- * rollback requests read the version from the end.
+ * Identifies the state for which a sanity test result is valid. The status stores it as {@code
+ * INSTANCES@EPOCH/VERSION}. The epoch precedes the slash because older daemons and rollback requests read the version
+ * from the end.
  *
- * @param instances a digest of the members' instances, or the name of the leader if only the leader was tested
- * @param epoch of the leader, in hexadecimal; empty if there is no leader, or if an older daemon ran the test
- * @param configVersion of the committed membership, in hexadecimal
+ * @param instances a digest of the members' instances, or the leader's name if only the leader was tested
+ * @param epoch the leader's epoch in hexadecimal; empty if there is no leader, or if an older daemon ran the test
+ * @param configVersion the version of the committed membership, in hexadecimal
  */
 public record Fingerprint(String instances, String epoch, String configVersion) {
-    private static final Pattern TEXT = Pattern.compile("([^@/]*)(?:@([^/]*))?/(.*)");
+    private static final Pattern FORMAT = Pattern.compile("([^@/]*)(?:@([^/]*))?/(.*)");
 
     /** Parses a stored fingerprint. Null or malformed text yields a fingerprint that matches no ensemble. */
     public static Fingerprint parse(String text) {
-        Matcher parts = TEXT.matcher(text == null ? "" : text);
+        Matcher parts = FORMAT.matcher(text == null ? "" : text);
         return parts.matches()
                 ? new Fingerprint(parts.group(1), parts.group(2) == null ? "" : parts.group(2), parts.group(3))
                 : new Fingerprint(String.valueOf(text), "", "");
     }
 
-    /** Returns the fingerprint of a test through the leader alone, which holds only for the membership. */
+    /** Returns the fingerprint of a test through the leader alone, which is valid only for the membership. */
     public static Fingerprint ofLeaderAlone(Member leader) {
         long version = leader.server().serving().orElseThrow().configVersion();
         return new Fingerprint("member-" + leader.id(), "", Long.toHexString(version));

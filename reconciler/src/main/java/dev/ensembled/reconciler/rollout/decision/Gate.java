@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The conditions that can hold a rollout. While a gate is closed, the steps that it guards are not taken, and its name
+ * The conditions that can block a rollout. While a gate is closed, the steps that it guards are not taken, and its name
  * appears in the status, events, log, health endpoints and web UI. The CLI and the web UI also show when it opens and
- * what to do, in the words of docs/stalled.md.
+ * what to do, using the text from docs/stalled.md.
  */
 public enum Gate {
     // The spec and its objects
@@ -245,7 +245,7 @@ public enum Gate {
         return Optional.of(whatToDo).filter(sentence -> !sentence.isEmpty());
     }
 
-    /** The location of the section about the gate, relative to the root of the repository. */
+    /** The gate's documentation section, as a path relative to the repository root. */
     public String docs() {
         return "docs/stalled.md#" + this;
     }

@@ -10,7 +10,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** A step that a platform takes for one member. Rules are those of docs/invariants.md. */
+/** A step that a platform performs for one member. Rule numbers refer to docs/invariants.md. */
 public sealed interface MemberStep extends Step.OfPlatform {
     int member();
 
@@ -131,7 +131,7 @@ public sealed interface MemberStep extends Step.OfPlatform {
         }
     }
 
-    /** Delete an instance in which no server serves, so that it comes back at the desired revision. */
+    /** Delete an instance whose server is not serving, so that it comes back at the desired revision. */
     record Replace(int member, Instance instance, List<RestartReason> reasons) implements MemberStep {
         public Replace {
             reasons = List.copyOf(reasons);

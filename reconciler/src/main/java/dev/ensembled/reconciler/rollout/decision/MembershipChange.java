@@ -8,13 +8,13 @@ public enum MembershipChange {
     REMOVE,
     PROMOTE,
     DEMOTE,
-    /** Changes groups or weights, and no member. */
+    /** Changes groups or weights without changing any member. */
     CHANGE_WEIGHTS,
     CLOSE_PLAIN_PORT,
     OPEN_PLAIN_PORT;
 
-    /** Whether the change is about all members. */
-    boolean isOfAll() {
+    /** Whether the change affects all members. */
+    boolean affectsAllMembers() {
         return this == CHANGE_WEIGHTS || this == CLOSE_PLAIN_PORT || this == OPEN_PLAIN_PORT;
     }
 
@@ -22,11 +22,13 @@ public enum MembershipChange {
      * Returns a human-readable description of the change.
      *
      * @param member the changed member, unless the change affects all members
-     * @param to the next membership
+     * @param newMembership the next membership
      */
-    String describe(int member, Membership to) {
+    String describe(int member, Membership newMembership) {
         return switch (this) {
-            case JOIN -> "join member " + member + " as " + (to.voters().contains(member) ? "a voter" : "an observer");
+            case JOIN ->
+                "join member " + member + " as "
+                        + (newMembership.voters().contains(member) ? "a voter" : "an observer");
             case REMOVE -> "remove member " + member + " from the membership";
             case PROMOTE -> "promote member " + member + " to voter";
             case DEMOTE -> "demote member " + member + " to observer";

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A step that changes only the status. Rules are those of docs/invariants.md. */
+/** A step that changes only the status. Rule numbers refer to docs/invariants.md. */
 public sealed interface StatusStep extends Step {
     @Override
     EnsembleStatus recordIn(EnsembleStatus status, Observed observed);
@@ -92,9 +92,9 @@ public sealed interface StatusStep extends Step {
 
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
-            Memory cancelled =
+            Memory clearedMemory =
                     status.memory().restoring(null).untouched(false).rollingBack(rollback -> rollback.failed(why));
-            return status.withMemory(request.map(cancelled::handledRestore).orElse(cancelled));
+            return status.withMemory(request.map(clearedMemory::handledRestore).orElse(clearedMemory));
         }
 
         @Override
@@ -142,13 +142,15 @@ public sealed interface StatusStep extends Step {
 
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
-            Memory before = status.memory();
+            Memory previousMemory = status.memory();
             // Choosing a different backup does not undo writes to the volumes.
-            boolean untouched = before.restoreSource().isEmpty() ? request.isPresent() : before.canCancel();
-            Memory restoring = before.restoring(from)
-                    .untouched(untouched)
+            boolean isUntouched =
+                    previousMemory.restoreSource().isEmpty() ? request.isPresent() : previousMemory.canCancel();
+            Memory restoreMemory = previousMemory
+                    .restoring(from)
+                    .untouched(isUntouched)
                     .rollingBack(rollback -> undo.map(rollback::undoneBy).orElse(rollback));
-            return status.withMemory(request.map(restoring::handledRestore).orElse(restoring));
+            return status.withMemory(request.map(restoreMemory::handledRestore).orElse(restoreMemory));
         }
 
         @Override

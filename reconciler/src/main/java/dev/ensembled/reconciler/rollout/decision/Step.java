@@ -27,7 +27,7 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
         return affectedMember().stream().toList();
     }
 
-    /** Recognizes this step when it is decided again. */
+    /** Identifies this step across cycles, so that a repeated decision can be recognized. */
     default String identity() {
         return kind() + subject().toString();
     }
@@ -47,7 +47,7 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
         return reasons().contains(RestartReason.REBALANCE);
     }
 
-    /** The id of the member that the step is about; empty if it is about several members or none. */
+    /** The id of the affected member; empty if the step affects several members or none. */
     default Optional<Integer> affectedMember() {
         return Optional.empty();
     }
@@ -73,7 +73,8 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
     }
 
     /** Returns the record of a server failing this step; empty if the step tests no server. */
-    default Optional<FailedSanityTest> failure(EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
+    default Optional<FailedSanityTest> failure(
+            EnsembleStatus previousStatus, boolean isWriterFailure, boolean refused, Instant now) {
         return Optional.empty();
     }
 
@@ -81,8 +82,8 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
     <T> T accept(Visitor<T> visitor);
 
     /**
-     * Has a method for each component that takes steps. A new step must belong to one of these types, or be added to
-     * every visitor.
+     * Has one method for each component that executes steps. A new step must belong to one of these types, or be added
+     * to every visitor.
      */
     interface Visitor<T> {
         T visit(OfPlatform step);
@@ -98,7 +99,7 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
         T visit(DataStep.FillVolumes step);
     }
 
-    /** A step that a platform takes. */
+    /** A step that is executed by a platform. */
     sealed interface OfPlatform extends Step permits MemberStep, EnsembleStep {
         /** Calls the method of the visitor for this kind of step. */
         <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X;

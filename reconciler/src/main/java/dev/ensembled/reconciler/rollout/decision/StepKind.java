@@ -52,7 +52,7 @@ public enum StepKind {
         this.disruption = disruption;
     }
 
-    /** The reason of the event that is published when a step was taken; empty if none is. */
+    /** The reason of the event that is published after this step; empty if the step has no event. */
     public Optional<String> event() {
         return Optional.of(event).filter(reason -> !reason.isEmpty());
     }

@@ -2,9 +2,9 @@ package dev.ensembled.reconciler.rollout.decision;
 
 /** Who opens a closed gate, which determines how soon it is checked again when no change is reported. */
 public enum WaitsFor {
-    /** Servers, which change state without a notification, and so are polled often. */
+    /** ZooKeeper servers. They change state without notification, so they are polled frequently. */
     SERVERS,
-    /** Controllers and other teams: watches report most of their changes. */
+    /** Controllers and other teams. Most of their changes are reported by watches. */
     CONTROLLERS,
     /**
      * A user or the calendar. Nothing changes for hours, and each change is either reported by a watch or known in

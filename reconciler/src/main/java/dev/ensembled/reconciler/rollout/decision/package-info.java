@@ -1,2 +1,5 @@
-/** The result of deciding: a step, or the gate that holds it. Depends on no other package of the rollout. */
+/**
+ * The types that represent a decision: a step, or the gate that blocks it. This package depends on no other rollout
+ * package.
+ */
 package dev.ensembled.reconciler.rollout.decision;

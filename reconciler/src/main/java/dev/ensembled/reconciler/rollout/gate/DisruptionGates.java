@@ -26,12 +26,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The gates that decide whether one healthy member may be restarted now, while all members are healthy. Rules are those
- * of docs/invariants.md.
+ * The gates that decide whether one healthy member may be restarted now, while all members are healthy. Rule numbers
+ * refer to docs/invariants.md.
  */
 public final class DisruptionGates {
     /** While one of three voters has no data, two copies remain. With fewer voters, only one would. */
-    private static final int FEWEST_VOTERS = 3;
+    private static final int MIN_VOTERS = 3;
 
     private final Member candidate;
 
@@ -46,11 +46,12 @@ public final class DisruptionGates {
                         Stream.of(
                                 new GateCheck(Gate.SOAK, situation -> soaked(situation, candidate)),
                                 new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted),
-                                new GateCheck(Gate.CERTIFICATE, DisruptionGates::othersAcceptConnections),
-                                new GateCheck(Gate.DNS, PeerNames::resolve),
-                                new GateCheck(Gate.QUORUM, gates::othersAreQuorum),
-                                new GateCheck(Gate.VOLUME_REPLACEMENT, situation -> losesItsData(situation, candidate)),
-                                new GateCheck(Gate.BUDGET, gates::budgetsAllow)))
+                                new GateCheck(Gate.CERTIFICATE, DisruptionGates::checkQuorumCertificate),
+                                new GateCheck(Gate.DNS, PeerNames::checkResolution),
+                                new GateCheck(Gate.QUORUM, gates::checkRemainingQuorum),
+                                new GateCheck(
+                                        Gate.VOLUME_REPLACEMENT, situation -> checkDeletedVolume(situation, candidate)),
+                                new GateCheck(Gate.BUDGET, gates::checkBudgets)))
                 .toList();
     }
 
@@ -59,7 +60,7 @@ public final class DisruptionGates {
         return List.of(
                 new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
                 new GateCheck(Gate.WINDOW, DisruptionGates::windowIsOpen),
-                new GateCheck(Gate.APPROVAL, new DisruptionGates(candidate)::approved));
+                new GateCheck(Gate.APPROVAL, new DisruptionGates(candidate)::checkApproval));
     }
 
     /** A server that restarts while the Secret with the client users is missing would come back without any users. */
@@ -72,18 +73,19 @@ public final class DisruptionGates {
     public static Optional<Closed> notPaused(Situation situation) {
         return situation
                 .pause()
-                .flatMap(pause -> Closed.because(
-                        pause + waiting(situation.plan().restarts().size()) + resume(situation.desired())));
+                .flatMap(pause -> Closed.because(pause
+                        + describeWaitingMembers(situation.plan().restarts().size())
+                        + describeResumeCommand(situation.desired())));
     }
 
     /** A pause in the spec is lifted by a push, and a requested pause by a command. */
-    private static String resume(Desired desired) {
+    private static String describeResumeCommand(Desired desired) {
         return desired.spec().rollout().paused()
                 ? ""
                 : ". To resume: " + Requests.withdrawal(desired.id(), Requests.PAUSED);
     }
 
-    private static String waiting(int members) {
+    private static String describeWaitingMembers(int members) {
         return switch (members) {
             case 0 -> "";
             case 1 -> "; 1 member waits for the desired revision";
@@ -94,16 +96,16 @@ public final class DisruptionGates {
     /** A reconcile-now request overrides the windows until the changes that were pending at that time are done. */
     public static Optional<Closed> windowIsOpen(Situation situation) {
         Desired desired = situation.desired();
-        boolean asked = desired.requests()
+        boolean hasReconcileRequest = desired.requests()
                 .hasPendingReconcileNow(
                         desired.generation(),
                         situation.observed().status().memory().handledRequest());
-        return asked
+        return hasReconcileRequest
                 ? Optional.empty()
                 : MaintenanceWindows.closedUntil(desired.spec().rollout().windows(), situation.now())
-                        .flatMap(opens -> Closed.until(
-                                opens,
-                                "no maintenance window is open; the next window opens at " + opens
+                        .flatMap(openingTime -> Closed.until(
+                                openingTime,
+                                "no maintenance window is open; the next window opens at " + openingTime
                                         + ". To go ahead now: "
                                         + Requests.command(
                                                 desired.id(),
@@ -111,53 +113,53 @@ public final class DisruptionGates {
                                                 desired.generation() + ":$(date +%s)")));
     }
 
-    private Optional<Closed> approved(Situation situation) {
+    private Optional<Closed> checkApproval(Situation situation) {
         Desired desired = situation.desired();
         Approval approval = desired.spec().rollout().approval();
-        boolean needed = approval == Approval.Always || (approval == Approval.Leader && candidate.leads());
+        boolean needsApproval = approval == Approval.Always || (approval == Approval.Leader && candidate.leads());
         // A leader that hands off no longer leads when it is restarted, and needs an approval then, too.
-        boolean asLeader = candidate.leads()
+        boolean isLeaderApproval = candidate.leads()
                 && !(approval == Approval.Always && desired.spec().rollout().handOffLeader());
-        if (!needed || desired.requests().approves(desired.generation(), candidate.id(), asLeader)) {
+        if (!needsApproval || desired.requests().approves(desired.generation(), candidate.id(), isLeaderApproval)) {
             return Optional.empty();
         }
-        String approvedMember = asLeader ? "leader" : Integer.toString(candidate.id());
+        String approvedMember = isLeaderApproval ? "leader" : Integer.toString(candidate.id());
         return Closed.because("the restart of member " + candidate.id() + (candidate.leads() ? " (leader)" : "")
                 + " waits for approval: "
                 + Requests.command(desired.id(), Requests.APPROVE, desired.generation() + ":" + approvedMember));
     }
 
     /** Servers stay connected when their certificate expires, but a server that restarts has to connect again. */
-    private static Optional<Closed> othersAcceptConnections(Situation situation) {
+    private static Optional<Closed> checkQuorumCertificate(Situation situation) {
         return situation.observed().certificates().stream()
                 .filter(certificate -> certificate.use().equals(CertificateUse.QUORUM.toString()))
                 .filter(certificate -> certificate.hasExpired(situation.now()))
                 .findFirst()
-                .flatMap(expired -> Closed.stalled(
-                        "a restarted server could not join the others: " + expired.problem(situation.now())));
+                .flatMap(expiredCertificate -> Closed.stalled("a restarted server could not join the others: "
+                        + expiredCertificate.problem(situation.now())));
     }
 
     /** Rule 2: an ensemble with one voter has no other quorum, and its spec accepts the interruption. */
-    private Optional<Closed> othersAreQuorum(Situation situation) {
+    private Optional<Closed> checkRemainingQuorum(Situation situation) {
         Quorum quorum = situation.quorum().orElse(Quorum.ofMajority(Set.of()));
-        boolean votes = quorum.voters().contains(candidate.id());
-        if (!votes || quorum.voters().size() == 1) {
+        boolean isVoter = quorum.voters().contains(candidate.id());
+        if (!isVoter || quorum.voters().size() == 1) {
             return Optional.empty();
         }
-        Set<Integer> all = new TreeSet<>(quorum.voters());
-        all.remove(candidate.id());
-        if (situation.plan().hasServersFromPreviousOwner() && !quorum.isFormedBy(all)) {
-            return interruptionIsApproved(situation);
+        Set<Integer> otherVoters = new TreeSet<>(quorum.voters());
+        otherVoters.remove(candidate.id());
+        if (situation.plan().hasServersFromPreviousOwner() && !quorum.isFormedBy(otherVoters)) {
+            return checkInterruptionApproval(situation);
         }
-        if (quorum.voters().size() > 2 && !quorum.isFormedBy(all)) {
+        if (quorum.voters().size() > 2 && !quorum.isFormedBy(otherVoters)) {
             return Closed.stalled("no quorum is possible without member " + candidate.id()
                     + ", so that it can never be restarted: change the groups or weights in spec.config");
         }
-        Set<Integer> others = new TreeSet<>(situation.servingVoters());
-        others.remove(candidate.id());
-        return quorum.isFormedBy(others)
+        Set<Integer> otherServingVoters = new TreeSet<>(situation.servingVoters());
+        otherServingVoters.remove(candidate.id());
+        return quorum.isFormedBy(otherServingVoters)
                 ? Optional.empty()
-                : Closed.because("without member " + candidate.id() + " only " + others.size() + " of "
+                : Closed.because("without member " + candidate.id() + " only " + otherServingVoters.size() + " of "
                         + quorum.voters().size() + " voters would serve, which is not a quorum"
                         + (quorum.voters().size() == 2 ? ". Change spec.voters: with two, none can be restarted" : ""));
     }
@@ -166,7 +168,7 @@ public final class DisruptionGates {
      * The membership cannot change until all servers of a previous owner have restarted, so the interruption is
      * unavoidable. The user decides when it happens.
      */
-    private Optional<Closed> interruptionIsApproved(Situation situation) {
+    private Optional<Closed> checkInterruptionApproval(Situation situation) {
         Desired desired = situation.desired();
         return desired.requests().approves(desired.generation(), candidate.id(), candidate.leads())
                 ? Optional.empty()
@@ -177,30 +179,30 @@ public final class DisruptionGates {
     }
 
     public static boolean hasQuorumWithout(Situation situation, Member member) {
-        return new DisruptionGates(member).othersAreQuorum(situation).isEmpty();
+        return new DisruptionGates(member).checkRemainingQuorum(situation).isEmpty();
     }
 
-    private boolean ready() {
+    private boolean isCandidateReady() {
         return candidate.instance().filter(Instance::ready).isPresent();
     }
 
     /** Rule 3: every PDB that covers the member counts; the Eviction API decides in the end. */
-    private Optional<Closed> budgetsAllow(Situation situation) {
-        List<Budget> covering = situation.observed().budgets().stream()
+    private Optional<Closed> checkBudgets(Situation situation) {
+        List<Budget> coveringBudgets = situation.observed().budgets().stream()
                 .filter(budget -> budget.members().contains(candidate.id()))
                 .toList();
-        if (covering.size() > 1) {
+        if (coveringBudgets.size() > 1) {
             return Closed.stalled("member " + candidate.id() + " is covered by the budgets "
-                    + covering.stream().map(Budget::name).collect(joining(" and "))
+                    + coveringBudgets.stream().map(Budget::name).collect(joining(" and "))
                     + "; the Eviction API evicts no pod that has more than one. Delete all but one");
         }
-        return covering.stream().findFirst().flatMap(budget -> {
+        return coveringBudgets.stream().findFirst().flatMap(budget -> {
             if (!budget.current()) {
                 return Closed.because("the status of budget " + budget.name() + " is behind its spec");
             }
             // A PDB that allows no disruption may permit the eviction of an unready pod, which it counts as
             // disrupted already.
-            return budget.disruptionsAllowed() < 1 && ready()
+            return budget.disruptionsAllowed() < 1 && isCandidateReady()
                     ? Closed.because("blocked by budget " + budget.name() + ", which allows no disruption now")
                     : Optional.empty();
         });
@@ -208,25 +210,25 @@ public final class DisruptionGates {
 
     /** The first member on a new version must serve for the soak period before the second member follows. */
     public static Optional<Closed> soaked(Situation situation, Member candidate) {
-        String wanted = situation.desired().spec().version();
+        String desiredVersion = situation.desired().spec().version();
         return candidate
                 .server()
                 .serving()
-                .filter(serving -> !Versions.runs(serving, wanted))
-                .flatMap(changing -> Versions.upgraded(situation, wanted)
+                .filter(serving -> !Versions.runs(serving, desiredVersion))
+                .flatMap(oldServer -> Versions.upgraded(situation, desiredVersion)
                         .min(Comparator.comparing(member -> readySince(situation, member))))
-                .flatMap(longest -> soaking(situation, longest));
+                .flatMap(firstUpgradedMember -> checkSoakPeriod(situation, firstUpgradedMember));
     }
 
-    private static Optional<Closed> soaking(Situation situation, Member upgraded) {
-        Instant soaked = readySince(situation, upgraded)
+    private static Optional<Closed> checkSoakPeriod(Situation situation, Member upgradedMember) {
+        Instant soakEnd = readySince(situation, upgradedMember)
                 .plus(situation.desired().spec().rollout().soak());
-        return situation.now().isBefore(soaked)
+        return situation.now().isBefore(soakEnd)
                 ? Closed.until(
-                        soaked,
-                        "member " + upgraded.id() + " is the first to run "
+                        soakEnd,
+                        "member " + upgradedMember.id() + " is the first to run "
                                 + situation.desired().spec().version() + "; its soak period ends at "
-                                + soaked)
+                                + soakEnd)
                 : Optional.empty();
     }
 
@@ -243,20 +245,20 @@ public final class DisruptionGates {
     }
 
     /** Once a user has deleted a PVC, any restart of its server loses the data. */
-    private static Optional<Closed> losesItsData(Situation situation, Member member) {
-        boolean deleted = situation.observed().volumes().stream()
+    private static Optional<Closed> checkDeletedVolume(Situation situation, Member member) {
+        boolean hasDeletedVolume = situation.observed().volumes().stream()
                 .anyMatch(volume -> volume.member() == member.id() && volume.origin() == Origin.DELETED);
-        return deleted ? othersHaveTheData(situation, member) : Optional.empty();
+        return hasDeletedVolume ? othersHaveTheData(situation, member) : Optional.empty();
     }
 
     public static Optional<Closed> othersHaveTheData(Situation situation, Member member) {
         int voters = situation.servingVoters().size();
-        boolean votes = situation.servingVoters().contains(member.id());
-        return !votes || voters >= FEWEST_VOTERS
+        boolean isVoter = situation.servingVoters().contains(member.id());
+        return !isVoter || voters >= MIN_VOTERS
                 ? Optional.empty()
                 : Closed.stalled("member " + member.id() + " would begin with a blank disk, for which at least "
-                        + FEWEST_VOTERS + " voters have to serve (now: " + voters + "). Raise spec.voters to "
-                        + FEWEST_VOTERS
+                        + MIN_VOTERS + " voters have to serve (now: " + voters + "). Raise spec.voters to "
+                        + MIN_VOTERS
                         + " first, or restore the previous storage in the spec. If a PVC was deleted, its data exists"
                         + " only until the server ends");
     }

@@ -9,12 +9,12 @@ import java.util.Optional;
 
 /** Stalls an ensemble while a different field manager keeps overwriting one of its objects. */
 public final class DriftConflict {
-    public static final GateCheck GATE = new GateCheck(Gate.DRIFT_CONFLICT, DriftConflict::noDriftConflict);
+    public static final GateCheck GATE = new GateCheck(Gate.DRIFT_CONFLICT, DriftConflict::checkDriftConflict);
 
     private DriftConflict() {}
 
     /** In a drift conflict, another manager determines the desired revision, so the rollout must not continue to it. */
-    private static Optional<Closed> noDriftConflict(Situation situation) {
+    private static Optional<Closed> checkDriftConflict(Situation situation) {
         return situation.observed().objects().stream()
                 .filter(object -> object.state() == State.DRIFT_CONFLICT)
                 .findFirst()

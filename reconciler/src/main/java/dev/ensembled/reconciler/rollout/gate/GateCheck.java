@@ -7,13 +7,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A gate with the condition that has to hold for it to be open. */
+/** Pairs a gate with the check that decides whether it is open. */
 public record GateCheck(Gate gate, Check check) {
 
-    /** Checks the situation. Pure. */
+    /** Checks a situation without side effects. */
     @FunctionalInterface
     public interface Check {
-        /** Empty if the gate is open. */
+        /** Returns why the gate is closed; empty if it is open. */
         Optional<Closed> apply(Situation situation);
     }
 

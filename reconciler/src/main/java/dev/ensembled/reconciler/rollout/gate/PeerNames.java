@@ -10,48 +10,48 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Servers find each other by DNS names, and ensembled reads them by address. While DNS is down, connected servers keep serving and look
- * healthy, but one that restarts cannot return.
+ * Checks that the servers' DNS names resolve. Servers find each other by name, whereas ensembled connects to them by
+ * address. While DNS is down, connected servers keep serving and look healthy, but a restarted server cannot rejoin.
  */
 public final class PeerNames {
     private PeerNames() {}
 
     /** No healthy server is evicted while a name does not resolve. */
-    static Optional<Closed> resolve(Situation situation) {
-        return failure(situation)
+    static Optional<Closed> checkResolution(Situation situation) {
+        return describeFailure(situation)
                 .flatMap(failure -> Closed.because(failure + ", so a restarted server could not find its peers"));
     }
 
     /**
-     * Reports DNS as the reason why a member is not back, if its server runs, its log reveals no other cause, and a
-     * name does not resolve.
+     * Reports DNS as the reason why a member is unavailable if its server is running, its log shows no other cause, and
+     * a name does not resolve.
      */
-    public static Closed explain(Situation situation, Member member, Closed otherwise) {
-        boolean looksForPeers = !member.serves()
+    public static Closed explain(Situation situation, Member member, Closed fallback) {
+        boolean isLookingForPeers = !member.serves()
                 && !member.isUnknown()
                 && member.instance()
                         .filter(instance -> instance.phase() == Phase.RUNNING)
                         .filter(instance -> instance.diagnosis().isEmpty() && !instance.ranOutOfMemory())
                         .isPresent();
-        return failure(situation)
-                .filter(failure -> looksForPeers)
+        return describeFailure(situation)
+                .filter(failure -> isLookingForPeers)
                 .map(failure -> "member " + member.id() + " runs, and cannot find its peers: " + failure)
-                .flatMap(reason -> otherwise.stalled()
+                .flatMap(reason -> fallback.stalled()
                         ? Closed.stalledAs(
                                 Gate.DNS,
                                 reason
                                         + ". Repair the DNS of the cluster, and the member returns by itself; a push does not help")
-                        : Optional.of(new Closed(reason, otherwise.until(), false, otherwise.as())))
-                .orElse(otherwise);
+                        : Optional.of(new Closed(reason, fallback.until(), false, fallback.as())))
+                .orElse(fallback);
     }
 
-    private static Optional<String> failure(Situation situation) {
+    private static Optional<String> describeFailure(Situation situation) {
         List<String> names = situation.counted().stream()
                 .flatMap(member -> member.instance().flatMap(Instance::unresolvedName).stream())
                 .toList();
         return names.stream()
                 .findFirst()
-                .map(first ->
-                        "DNS does not resolve " + first + (names.size() > 1 ? " and the names of other servers" : ""));
+                .map(firstName -> "DNS does not resolve " + firstName
+                        + (names.size() > 1 ? " and the names of other servers" : ""));
     }
 }

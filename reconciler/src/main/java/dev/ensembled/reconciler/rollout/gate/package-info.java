@@ -1,2 +1,5 @@
-/** The checks that repairs, changes and stops share, above all those before a healthy member is disrupted. */
+/**
+ * The gate checks shared by repairs, changes and stops, mainly the checks that run before a healthy member is
+ * disrupted.
+ */
 package dev.ensembled.reconciler.rollout.gate;

@@ -24,51 +24,52 @@ import java.util.function.Predicate;
  * because both would sync from the leader. A missed backup is made later.
  */
 public final class DueBackup {
-    private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
-    private static final Duration LAST_RETRY = Duration.ofHours(1);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
     /** An upgrade may wait so long for its maintenance window that its backup becomes too old. */
-    private static final Duration RECENT = Duration.ofDays(1);
+    private static final Duration MAX_AGE_BEFORE_UPGRADE = Duration.ofDays(1);
     /** A stop follows its backup at once, unless a gate closes meanwhile. */
-    private static final Duration RECENT_FOR_A_STOP = Duration.ofHours(1);
+    private static final Duration MAX_AGE_BEFORE_STOP = Duration.ofHours(1);
     /** A failure within this time counts as the attempt before a stop. */
-    private static final Duration JUST_FAILED = Duration.ofMinutes(2);
+    private static final Duration RECENT_FAILURE_WINDOW = Duration.ofMinutes(2);
     /** A gate that stays closed this long is more than a pause between two steps. */
-    private static final Duration LONG_HELD = Duration.ofMinutes(10);
+    private static final Duration LONG_WAIT = Duration.ofMinutes(10);
 
     private DueBackup() {}
 
     /** Returns the backup that is due because of the schedule, a user's request, or a failed attempt. */
     public static Optional<DataStep.BackUp> of(Desired desired, Observed observed, Decision decision, Instant now) {
         BackupSpec spec = desired.spec().backup();
-        Optional<BackupStatus> known = observed.backups().status();
+        Optional<BackupStatus> backupStatus = observed.backups().status();
         if (spec == null
-                || !isQuiet(Situation.of(desired, observed, now), decision)
-                || known.filter(status -> status.running() == null).isEmpty()) {
+                || !canStartBackup(Situation.of(desired, observed, now), decision)
+                || backupStatus.filter(status -> status.running() == null).isEmpty()) {
             return Optional.empty();
         }
-        BackupStatus status = known.get();
+        BackupStatus status = backupStatus.get();
         Optional<String> request = desired.requests().backUp().filter(token -> !token.equals(status.handledRequest()));
         // A backup dated in the future by a wrong clock must not stop the schedule.
-        boolean scheduled = status.backups().stream()
+        boolean isScheduled = status.backups().stream()
                 .map(Backup::instant)
-                .filter(made -> !made.isAfter(now))
+                .filter(backupTime -> !backupTime.isAfter(now))
                 .reduce((older, newer) -> newer)
-                .map(newest -> !spec.next(newest).isAfter(now))
+                .map(newestBackup -> !spec.next(newestBackup).isAfter(now))
                 .orElse(true);
-        boolean retried = !retryAt(status).orElse(Instant.MIN).isAfter(now);
+        boolean isRetryDue = !retryAt(status).orElse(Instant.MIN).isAfter(now);
         return request.isPresent()
-                        || ((scheduled || isNewestUndone(status, observed) || status.failed() != null) && retried)
+                        || ((isScheduled || isNewestBackupRolledBack(status, observed) || status.failed() != null)
+                                && isRetryDue)
                 ? Optional.of(new DataStep.BackUp(Optional.empty(), request))
                 : Optional.empty();
     }
 
     /** After a rollback, the newest backup holds the data that the user discarded, so it must not remain the latest. */
-    private static boolean isNewestUndone(BackupStatus status, Observed observed) {
+    private static boolean isNewestBackupRolledBack(BackupStatus status, Observed observed) {
         RollbackStatus rollback = observed.status().memory().rollback();
         return rollback != null
                 && rollback.done() != null
                 && status.newest()
-                        .filter(newest -> newest.time().equals(rollback.undo()))
+                        .filter(newestBackup -> newestBackup.time().equals(rollback.undo()))
                         .isPresent();
     }
 
@@ -76,22 +77,22 @@ public final class DueBackup {
      * Whether a backup may start now. Backups continue while a change is blocked, which may last for weeks, and while a
      * member is down, when the ensemble is one failure from an outage (docs/invariants.md, rule 13).
      */
-    private static boolean isQuiet(Situation situation, Decision decision) {
-        boolean isHeld = decision.isStalled()
-                || waitsForMembersThatCannotStart(situation, decision)
+    private static boolean canStartBackup(Situation situation, Decision decision) {
+        boolean isBlocked = decision.isStalled()
+                || isWaitingForUnstartableMembers(situation, decision)
                 || decision.closedGate()
                         .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE
-                                || isLongHeld(gate, situation.observed(), situation.now()))
+                                || hasBeenClosedForLong(gate, situation.observed(), situation.now()))
                         .isPresent();
         return switch (situation.mode()) {
             case NEW, STARTING, RUNNING ->
-                decision.isDone() || (isHeld && situation.observed().leader().isPresent());
+                decision.isDone() || (isBlocked && situation.observed().leader().isPresent());
             case STOPPED, PREPARING_ROLLBACK, RESTORING -> false;
         };
     }
 
     /** A member that cannot start, for example because it has no node, will not sync with the leader soon. */
-    private static boolean waitsForMembersThatCannotStart(Situation situation, Decision decision) {
+    private static boolean isWaitingForUnstartableMembers(Situation situation, Decision decision) {
         return decision.closedGate().filter(Gate.MEMBER_DOWN::equals).isPresent()
                 && situation.counted().stream()
                         .filter(member -> !member.isHealthy())
@@ -102,20 +103,20 @@ public final class DueBackup {
                                         .isPresent());
     }
 
-    private static boolean isLongHeld(Gate gate, Observed observed, Instant now) {
+    private static boolean hasBeenClosedForLong(Gate gate, Observed observed, Instant now) {
         return Optional.ofNullable(observed.status().rollout())
-                .filter(reported -> gate.toString().equals(reported.gate()))
-                .map(reported -> Instant.parse(reported.since()).plus(LONG_HELD))
+                .filter(rolloutStatus -> gate.toString().equals(rolloutStatus.gate()))
+                .map(rolloutStatus -> Instant.parse(rolloutStatus.since()).plus(LONG_WAIT))
                 .filter(since -> !since.isAfter(now))
                 .isPresent();
     }
 
     /** Makes a backup before an upgrade, and waits for it. */
     public static Optional<Decision> beforeUpgrade(Situation situation, String version) {
-        return before(
+        return requireBackup(
                 situation,
                 "the upgrade to " + version,
-                backup -> version.equals(backup.upgrade()) && isYoungerThan(RECENT, backup, situation),
+                backup -> version.equals(backup.upgrade()) && isYoungerThan(MAX_AGE_BEFORE_UPGRADE, backup, situation),
                 new Decision.Act(
                         new DataStep.BackUp(Optional.of(version), Optional.empty()),
                         "the ensemble is about to be upgraded to " + version));
@@ -128,50 +129,51 @@ public final class DueBackup {
     static Optional<Decision> beforeStop(Situation situation) {
         Observed observed = situation.observed();
         boolean mayFail = observed.topology().local().isEmpty();
-        Optional<Failed> failed = observed.backups().status().map(BackupStatus::failed);
-        boolean hasJustFailed = failed.filter(last ->
-                        situation.now().isBefore(Instant.parse(last.time()).plus(JUST_FAILED)))
+        Optional<Failed> lastFailure = observed.backups().status().map(BackupStatus::failed);
+        boolean hasJustFailed = lastFailure
+                .filter(attempt ->
+                        situation.now().isBefore(Instant.parse(attempt.time()).plus(RECENT_FAILURE_WINDOW)))
                 .isPresent();
         if (situation.desired().spec().backup() == null || observed.leader().isEmpty() || (mayFail && hasJustFailed)) {
             return Optional.empty();
         }
         Long generation = situation.desired().generation();
-        Decision backUp = new Decision.Act(
+        Decision backupDecision = new Decision.Act(
                 new DataStep.BackUp(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(generation)),
                 "all servers are about to stop");
         if (mayFail
-                && failed.isPresent()
+                && lastFailure.isPresent()
                 && observed.backups().status().map(BackupStatus::running).isEmpty()) {
             // The stop gets one attempt, which skips the backoff of an earlier failure.
-            return Optional.of(backUp);
+            return Optional.of(backupDecision);
         }
-        return before(
+        return requireBackup(
                 situation,
                 "the stop",
-                backup -> generation.equals(backup.stop()) && isYoungerThan(RECENT_FOR_A_STOP, backup, situation),
-                backUp);
+                backup -> generation.equals(backup.stop()) && isYoungerThan(MAX_AGE_BEFORE_STOP, backup, situation),
+                backupDecision);
     }
 
-    private static Optional<Decision> before(
-            Situation situation, String change, Predicate<Backup> suffices, Decision backUp) {
-        Optional<BackupStatus> known = situation.observed().backups().status();
-        if (known.isEmpty()) {
-            return held("the destination of the backups has not been read yet", Optional.empty());
+    private static Optional<Decision> requireBackup(
+            Situation situation, String change, Predicate<Backup> isSufficient, Decision backupDecision) {
+        Optional<BackupStatus> backupStatus = situation.observed().backups().status();
+        if (backupStatus.isEmpty()) {
+            return waitAtGate("the destination of the backups has not been read yet", Optional.empty());
         }
-        BackupStatus status = known.get();
-        if (status.backups().stream().anyMatch(suffices)) {
+        BackupStatus status = backupStatus.get();
+        if (status.backups().stream().anyMatch(isSufficient)) {
             return Optional.empty();
         }
         if (status.running() != null) {
-            return held("the data is being backed up before " + change, Optional.empty());
+            return waitAtGate("the data is being backed up before " + change, Optional.empty());
         }
-        Optional<Instant> retry = retryAt(status).filter(at -> at.isAfter(situation.now()));
-        return retry.isPresent()
-                ? held(
-                        "the backup before " + change + " failed, and is tried again at " + retry.get() + ": "
+        Optional<Instant> retryTime = retryAt(status).filter(time -> time.isAfter(situation.now()));
+        return retryTime.isPresent()
+                ? waitAtGate(
+                        "the backup before " + change + " failed, and is tried again at " + retryTime.get() + ": "
                                 + status.failed().message(),
-                        retry)
-                : Optional.of(backUp);
+                        retryTime)
+                : Optional.of(backupDecision);
     }
 
     /** Measures from the end of the backup, so that a slow backup is not repeated forever. */
@@ -180,19 +182,19 @@ public final class DueBackup {
         return backup.instant().plusSeconds(seconds).plus(age).isAfter(situation.now());
     }
 
-    private static Optional<Decision> held(String reason, Optional<Instant> until) {
+    private static Optional<Decision> waitAtGate(String reason, Optional<Instant> until) {
         return Optional.of(new Decision.Wait(Gate.BACKUP, reason, until));
     }
 
     /** Returns when a failed backup is retried, with exponential backoff. */
     private static Optional<Instant> retryAt(BackupStatus status) {
         return Optional.ofNullable(status.failed())
-                .map(failed -> Instant.parse(failed.time()).plus(pause(failed)));
+                .map(failure -> Instant.parse(failure.time()).plus(retryDelay(failure)));
     }
 
-    private static Duration pause(Failed failed) {
-        int doublings = Math.min(10, Math.max(1, failed.attempts()) - 1);
-        Duration pause = FIRST_RETRY.multipliedBy(1L << doublings);
-        return pause.compareTo(LAST_RETRY) < 0 ? pause : LAST_RETRY;
+    private static Duration retryDelay(Failed failure) {
+        int doublings = Math.min(10, Math.max(1, failure.attempts()) - 1);
+        Duration delay = MIN_RETRY_DELAY.multipliedBy(1L << doublings);
+        return delay.compareTo(MAX_RETRY_DELAY) < 0 ? delay : MAX_RETRY_DELAY;
     }
 }

@@ -58,26 +58,26 @@ public final class Restoration {
      * restore finishes.
      */
     public static Optional<Decision> begin(Situation situation) {
-        RestoreSpec wanted = situation.desired().spec().restore();
+        RestoreSpec desiredRestore = situation.desired().spec().restore();
         EnsembleStatus status = situation.observed().status();
         if (situation.mode() == Mode.RESTORING) {
             // Volumes are created once the backup is found, and may hold its data from then on.
             if (!status.wasBootstrapped()
-                    && wanted == null
+                    && desiredRestore == null
                     && situation.observed().volumes().isEmpty()) {
                 return Optional.of(Bootstrap.begin(situation, "the spec names no backup any more"));
             }
-            boolean changed = !status.wasBootstrapped()
-                    && wanted != null
-                    && !wanted.equals(status.memory().restoring());
-            return changed && !wasChosen(situation)
-                    ? Optional.of(begin(wanted, Optional.empty(), "the spec names another backup"))
+            boolean hasSourceChanged = !status.wasBootstrapped()
+                    && desiredRestore != null
+                    && !desiredRestore.equals(status.memory().restoring());
+            return hasSourceChanged && !wasRequestedByUser(situation)
+                    ? Optional.of(begin(desiredRestore, Optional.empty(), "the spec names another backup"))
                     : asked(situation);
         }
         boolean exists = status.wasBootstrapped()
                 || Bootstrap.isRecorded(status)
                 || !situation.observed().instances().isEmpty();
-        if (wanted == null || exists) {
+        if (desiredRestore == null || exists) {
             return Optional.empty();
         }
         return situation.observed().remains()
@@ -86,17 +86,17 @@ public final class Restoration {
                                 + " with the data that they have. To restore the backup instead, and lose all that was written"
                                 + " since it was made, delete the StatefulSet and the PVCs of "
                                 + situation.desired().id()))
-                : Optional.of(begin(wanted, Optional.empty(), "the ensemble begins with a backup"));
+                : Optional.of(begin(desiredRestore, Optional.empty(), "the ensemble begins with a backup"));
     }
 
     /** Whether a user requested the backup that is being restored. That choice holds until the request is withdrawn. */
-    private static boolean wasChosen(Situation situation) {
-        String handled = situation.observed().status().memory().handledRestore();
+    private static boolean wasRequestedByUser(Situation situation) {
+        String handledRequest = situation.observed().status().memory().handledRestore();
         return situation
                 .desired()
                 .requests()
                 .restore()
-                .filter(request -> request.equals(handled))
+                .filter(request -> request.equals(handledRequest))
                 .isPresent();
     }
 
@@ -112,11 +112,11 @@ public final class Restoration {
                 .filter(request ->
                         !request.equals(situation.observed().status().memory().handledRestore()))
                 .flatMap(request -> Recovery.requested(request)
-                        .map(recovery -> askedForMember(situation, recovery, request))
-                        .orElseGet(() -> askedForBackup(situation, request)));
+                        .map(recovery -> beginRecovery(situation, recovery, request))
+                        .orElseGet(() -> beginBackupRestore(situation, request)));
     }
 
-    private static Optional<Decision> askedForBackup(Situation situation, String request) {
+    private static Optional<Decision> beginBackupRestore(Situation situation, String request) {
         return situation
                 .observed()
                 .backups()
@@ -128,19 +128,19 @@ public final class Restoration {
                         "the data is lost, and this backup was requested"));
     }
 
-    private static Optional<Decision> askedForMember(Situation situation, Recovery asked, String request) {
+    private static Optional<Decision> beginRecovery(Situation situation, Recovery requestedRecovery, String request) {
         Memory memory = situation.observed().status().memory();
-        boolean mayHaveABackup = memory.restoring() != null && !memory.canCancel();
-        if (mayHaveABackup
-                || !situation.members().has(asked.survivor())
+        boolean mayContainBackup = memory.restoring() != null && !memory.canCancel();
+        if (mayContainBackup
+                || !situation.members().has(requestedRecovery.survivor())
                 || situation.members().ids().size() < 2) {
             return Optional.empty();
         }
         // A repeated command must not read the survivor's volumes again, because they may already be partly
         // overwritten.
         Recovery recovery = Optional.ofNullable(memory.recovering())
-                .filter(begun -> begun.survivor().equals(asked.survivor()))
-                .orElse(asked);
+                .filter(activeRecovery -> activeRecovery.survivor().equals(requestedRecovery.survivor()))
+                .orElse(requestedRecovery);
         return Optional.of(begin(recovery, Optional.of(request), "this survivor was chosen"));
     }
 
@@ -150,8 +150,8 @@ public final class Restoration {
                 .orElse(BackupSpec.DEFAULT_DESTINATION);
     }
 
-    private static Decision begin(RestoreSource from, Optional<String> request, String reason) {
-        return new Decision.Act(new StatusStep.BeginRestore(from, request), reason);
+    private static Decision begin(RestoreSource restoreSource, Optional<String> request, String reason) {
+        return new Decision.Act(new StatusStep.BeginRestore(restoreSource, request), reason);
     }
 
     /** Cancels a restore on request, if it has not written any volume. */
@@ -161,17 +161,17 @@ public final class Restoration {
                 .map(request -> cancel(situation, CANCELLED));
     }
 
-    static Decision cancel(Situation situation, String why) {
-        return new Decision.Act(new StatusStep.CancelRestore(cancellation(situation), why), "no volume was written");
+    static Decision cancel(Situation situation, String reason) {
+        return new Decision.Act(new StatusStep.CancelRestore(cancellation(situation), reason), "no volume was written");
     }
 
     private static Optional<String> cancellation(Situation situation) {
         return situation.desired().requests().restore().filter(Requests::cancelsRestore);
     }
 
-    /** Returns the next step of the restore in progress, or the gate that holds it. */
+    /** Returns the next step of the restore in progress, or the gate that blocks it. */
     public static Decision next(Situation situation) {
-        RestoreSource from =
+        RestoreSource restoreSource =
                 situation.observed().status().memory().restoreSource().orElseThrow();
         Replicas replicas = situation.observed().replicas();
         if (replicas.count() > 0) {
@@ -179,30 +179,33 @@ public final class Restoration {
                     new EnsembleStep.ScaleDown(replicas, 0, List.of()),
                     "a server that still has data would vote with it");
         }
-        Optional<Decision> ending = Stop.awaitEnd(situation, Gate.RESTORE, "before the volumes are filled");
-        if (ending.isPresent()) {
-            return ending.get();
+        Optional<Decision> terminationWait =
+                Stop.awaitTermination(situation, Gate.RESTORE, "before the volumes are filled");
+        if (terminationWait.isPresent()) {
+            return terminationWait.get();
         }
         Filling filling = situation.observed().backups().filling();
-        Optional<Decision> stranded = stallForLostNodes(situation);
-        if (stranded.isPresent() && filling.state() != Filling.State.DONE) {
-            return stranded.get();
+        Optional<Decision> lostNodeStall = stallForLostNodes(situation);
+        if (lostNodeStall.isPresent() && filling.state() != Filling.State.DONE) {
+            return lostNodeStall.get();
         }
-        boolean untouched = situation.observed().status().memory().canCancel();
+        boolean canCancel = situation.observed().status().memory().canCancel();
         return switch (filling.state()) {
             case NOT_BEGUN ->
                 new Decision.Act(
-                        untouched
+                        canCancel
                                 ? new DataStep.CheckBackup(
-                                        from, fill(situation, from).servers())
-                                : fill(situation, from),
+                                        restoreSource,
+                                        buildFillStep(situation, restoreSource).servers())
+                                : buildFillStep(situation, restoreSource),
                         "no server runs");
             case CHECKED ->
                 new Decision.Act(
-                        untouched ? new StatusStep.CommitRestore() : fill(situation, from), "the data can be restored");
+                        canCancel ? new StatusStep.CommitRestore() : buildFillStep(situation, restoreSource),
+                        "the data can be restored");
             case RUNNING -> new Decision.Wait(Gate.RESTORE, filling.detail(), Optional.empty());
             case FAILED -> new Decision.Stalled(Gate.RESTORE, filling.detail());
-            case DONE -> filled(situation, from);
+            case DONE -> finishFill(situation, restoreSource);
         };
     }
 
@@ -210,39 +213,39 @@ public final class Restoration {
      * The survivor's volumes are filled too. With its own files, it would keep sessions that no longer exist on the
      * other members.
      */
-    private static Decision filled(Situation situation, RestoreSource from) {
-        if (from instanceof Recovery recovery && recovery.copy() == null) {
-            Set<Integer> others = new TreeSet<>(situation.members().ids());
-            others.remove(recovery.survivor());
+    private static Decision finishFill(Situation situation, RestoreSource restoreSource) {
+        if (restoreSource instanceof Recovery recovery && recovery.copy() == null) {
+            Set<Integer> otherMembers = new TreeSet<>(situation.members().ids());
+            otherMembers.remove(recovery.survivor());
             return begin(
-                    new Recovery(recovery.survivor(), Collections.min(others)),
+                    new Recovery(recovery.survivor(), Collections.min(otherMembers)),
                     Optional.empty(),
                     "the other members have the data, and the survivor's own volumes are next");
         }
         return new Decision.Act(new StatusStep.EndRestore(), "all volumes have the restored data");
     }
 
-    private static DataStep.FillVolumes fill(Situation situation, RestoreSource from) {
+    private static DataStep.FillVolumes buildFillStep(Situation situation, RestoreSource restoreSource) {
         // A rollback must not apply a pending membership change, and a survivor must stay a member.
-        Membership first = membership(
+        Membership initialMembership = membership(
                 situation,
-                Rollback.isInProgress(situation) || from instanceof Recovery
+                Rollback.isInProgress(situation) || restoreSource instanceof Recovery
                         ? situation.members()
                         : situation.desired().membership());
-        Set<Integer> servers = new TreeSet<>(first.ids());
+        Set<Integer> servers = new TreeSet<>(initialMembership.ids());
         situation.observed().volumes().stream()
                 .filter(volume -> volume.origin() != Origin.DELETED)
                 .map(Volume::member)
                 .forEach(servers::add);
-        if (from instanceof Recovery recovery) {
+        if (restoreSource instanceof Recovery recovery) {
             servers.removeIf(server ->
                     recovery.copy() == null ? server == recovery.source() : !server.equals(recovery.survivor()));
         }
         // The survivor gets the same epoch as the others, because a server does not follow a leader with a lower epoch.
-        boolean isSecondFill = from instanceof Recovery recovery && recovery.copy() != null;
+        boolean isSecondFill = restoreSource instanceof Recovery recovery && recovery.copy() != null;
         EnsembleStatus status = situation.observed().status();
         return new DataStep.FillVolumes(
-                from, servers, first, isSecondFill ? Epochs.known(status) : Epochs.next(status));
+                restoreSource, servers, initialMembership, isSecondFill ? Epochs.known(status) : Epochs.next(status));
     }
 
     /**
@@ -250,41 +253,44 @@ public final class Restoration {
      * status does not store them.
      */
     static Membership membership(Situation situation, Membership members) {
-        Membership wanted = situation.desired().membership();
-        Membership plain = Membership.ofMajority(0, members.voters(), members.observers());
-        Membership counted =
-                plain.voters().equals(wanted.voters()) ? plain.counting(wanted.groups(), wanted.weights()) : plain;
-        return situation.desired().spec().tls().requiredForClients() ? counted.withTlsOnly(counted.ids()) : counted;
+        Membership desiredMembership = situation.desired().membership();
+        Membership majorityMembership = Membership.ofMajority(0, members.voters(), members.observers());
+        Membership weightedMembership = majorityMembership.voters().equals(desiredMembership.voters())
+                ? majorityMembership.counting(desiredMembership.groups(), desiredMembership.weights())
+                : majorityMembership;
+        return situation.desired().spec().tls().requiredForClients()
+                ? weightedMembership.withTlsOnly(weightedMembership.ids())
+                : weightedMembership;
     }
 
     /** Stalls a restore whose servers have stopped, if a node with one of their volumes has been deleted since. */
     private static Optional<Decision> stallForLostNodes(Situation situation) {
-        SortedMap<String, LostNode> lost =
+        SortedMap<String, LostNode> lostNodes =
                 new TreeMap<>(situation.observed().topology().lost());
-        if (lost.isEmpty()) {
+        if (lostNodes.isEmpty()) {
             return Optional.empty();
         }
-        String loss = lost.entrySet().stream()
+        String lossDescription = lostNodes.entrySet().stream()
                 .map(claim -> "PVC " + claim.getKey() + " is on node "
                         + claim.getValue().name() + ", which no longer exists")
                 .collect(joining("; "));
         Recovery recovery = situation.observed().status().memory().recovering();
         boolean isSource = recovery != null
                 && situation.observed().volumesOf(recovery.source()).stream()
-                        .anyMatch(volume -> lost.containsKey(volume.claim()));
+                        .anyMatch(volume -> lostNodes.containsKey(volume.claim()));
         if (isSource) {
             return Optional.of(
                     new Decision.Stalled(
                             Gate.RESTORE,
-                            loss + ". The recovery reads member " + recovery.source()
+                            lossDescription + ". The recovery reads member " + recovery.source()
                                     + ", so keep its PVCs: bring back the node, or run the restore command again with another member or with --backup"));
         }
         List<String> fillingPods = List.of(
                 "-l", ObjectNames.DATA_LABEL + "=" + situation.desired().id().name());
         return Optional.of(new Decision.Stalled(
                 Gate.RESTORE,
-                loss
+                lossDescription
                         + ". Bring back the node, or run this, which retains the old volumes; the restore then continues on new ones: "
-                        + VolumeCommands.retainAndDelete(situation, List.copyOf(lost.keySet()), fillingPods)));
+                        + VolumeCommands.retainAndDelete(situation, List.copyOf(lostNodes.keySet()), fillingPods)));
     }
 }

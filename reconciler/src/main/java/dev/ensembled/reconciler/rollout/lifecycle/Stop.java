@@ -42,8 +42,8 @@ public final class Stop {
     private static final List<GateCheck> GATES = List.of(
             new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
             new GateCheck(Gate.WINDOW, DisruptionGates::windowIsOpen),
-            new GateCheck(Gate.APPROVAL, Stop::approved),
-            new GateCheck(Gate.BACKUP, Stop::noBackupRuns));
+            new GateCheck(Gate.APPROVAL, Stop::checkApproval),
+            new GateCheck(Gate.BACKUP, Stop::checkNoBackupIsRunning));
 
     private static final Decision START =
             new Decision.Act(new StatusStep.RecordStop(false), "spec.stopped was removed");
@@ -69,7 +69,10 @@ public final class Stop {
         return isRequested(situation) ? keepStopped(situation, prepareObjects) : start(situation);
     }
 
-    /** Returns the step that stops a running ensemble, or the gate that holds it; empty if other steps have to come first. */
+    /**
+     * Returns the step that stops a running ensemble, or the gate that blocks it; empty if other steps have to come
+     * first.
+     */
     public static Optional<Decision> requested(Situation situation) {
         if (!isRequested(situation)) {
             return Optional.empty();
@@ -81,7 +84,7 @@ public final class Stop {
         }
         boolean mayStop = situation.refusal().isEmpty()
                 && (observed.target().isPresent() || hasNoServers(observed))
-                && unfinished(situation).isEmpty();
+                && describeUnfinishedWork(situation).isEmpty();
         return mayStop ? prepare(situation).or(() -> Optional.of(stop(situation))) : Optional.empty();
     }
 
@@ -101,13 +104,14 @@ public final class Stop {
                 + " (docs/operations.md#stop-and-start)");
     }
 
-    /** Returns the gate that holds a requested stop, regardless of any repair in progress. */
+    /** Returns the gate that blocks a requested stop, regardless of any repair in progress. */
     public static Optional<Decision> heldBy(Situation situation) {
         return isRequested(situation) && situation.mode() != Mode.STOPPED
-                ? unfinished(situation)
-                        .<Decision>map(what ->
-                                new Decision.Wait(Gate.STOP, "the stop waits for the end of " + what, Optional.empty()))
-                        .or(() -> prepare(situation).filter(held -> held.act().isEmpty()))
+                ? describeUnfinishedWork(situation)
+                        .<Decision>map(unfinishedWork -> new Decision.Wait(
+                                Gate.STOP, "the stop waits for the end of " + unfinishedWork, Optional.empty()))
+                        .or(() -> prepare(situation)
+                                .filter(decision -> decision.act().isEmpty()))
                 : Optional.empty();
     }
 
@@ -140,8 +144,8 @@ public final class Stop {
             return Optional.empty();
         }
         // Servers do not report the suffix that the spec may have.
-        String wanted = situation.desired().spec().version();
-        return Optional.of(wanted.startsWith(versions.get(0) + "-") ? wanted : versions.get(0));
+        String desiredVersion = situation.desired().spec().version();
+        return Optional.of(desiredVersion.startsWith(versions.get(0) + "-") ? desiredVersion : versions.get(0));
     }
 
     /**
@@ -152,11 +156,11 @@ public final class Stop {
         return situation.mode() == Mode.STOPPED && !isRequested(situation) ? Optional.of(START) : Optional.empty();
     }
 
-    private static Optional<String> unfinished(Situation situation) {
+    private static Optional<String> describeUnfinishedWork(Situation situation) {
         if (situation.mode().replacesData()) {
             return Optional.of("the restore");
         }
-        if (mayBeginToServe(situation)) {
+        if (mayStartServing(situation)) {
             return Optional.of("the bootstrap");
         }
         if (isRolling(situation)) {
@@ -170,7 +174,7 @@ public final class Stop {
      * Servers may form a quorum before the daemon observes it. If stopped then, they would later be permitted to
      * bootstrap again (rule 10).
      */
-    private static boolean mayBeginToServe(Situation situation) {
+    private static boolean mayStartServing(Situation situation) {
         return !situation.isBootstrapped()
                 && situation.counted().stream()
                         .filter(member ->
@@ -180,7 +184,7 @@ public final class Stop {
 
     /** Whether a start would move servers to a pod template that has not passed the sanity test with all of them (rule 14). */
     private static boolean isRolling(Situation situation) {
-        return untested(situation)
+        return findUntestedRevision(situation)
                 .filter(target -> situation.counted().stream()
                         .flatMap(member -> member.instance().stream())
                         .anyMatch(instance -> !instance.aspects().equals(target.aspects())))
@@ -193,14 +197,14 @@ public final class Stop {
      */
     private static boolean awaitsSanityTest(Situation situation) {
         Observed observed = situation.observed();
-        return untested(situation).isPresent()
+        return findUntestedRevision(situation).isPresent()
                 && !hasNoServers(observed)
                 && !situation.fingerprint().hasSameServers(situation.proof())
                 && !observed.status().isTrue("Stalled")
                 && situation.counted().stream().noneMatch(situation::isPastDeadline);
     }
 
-    private static Optional<Revision> untested(Situation situation) {
+    private static Optional<Revision> findUntestedRevision(Situation situation) {
         return situation
                 .observed()
                 .target()
@@ -215,7 +219,7 @@ public final class Stop {
     }
 
     /** A stop includes the leader, so approvals for single members do not cover it. */
-    private static Optional<Closed> approved(Situation situation) {
+    private static Optional<Closed> checkApproval(Situation situation) {
         Desired desired = situation.desired();
         return desired.spec().rollout().approval() == Approval.None
                         || desired.requests().approvesAll(desired.generation())
@@ -224,7 +228,7 @@ public final class Stop {
                         + Requests.command(desired.id(), Requests.APPROVE, Long.toString(desired.generation())));
     }
 
-    private static Optional<Closed> noBackupRuns(Situation situation) {
+    private static Optional<Closed> checkNoBackupIsRunning(Situation situation) {
         return situation
                 .observed()
                 .backups()
@@ -252,7 +256,7 @@ public final class Stop {
         return prepareObjects
                 .apply(situation)
                 .filter(step -> exists)
-                .or(() -> awaitEnd(situation, Gate.STOP, "since the ensemble is being stopped"))
+                .or(() -> awaitTermination(situation, Gate.STOP, "since the ensemble is being stopped"))
                 .or(() -> Rejection.any(situation))
                 .orElseGet(() -> new Decision.Done(true));
     }
@@ -260,10 +264,10 @@ public final class Stop {
     /** Waits for terminating servers first, so that they are not mistaken for servers that have started. */
     private static Decision start(Situation situation) {
         Observed observed = situation.observed();
-        boolean areEnding =
+        boolean areTerminating =
                 hasNoServers(observed) && observed.members().stream().anyMatch(Member::isHealthy);
-        return awaitEnd(situation, Gate.STOP, "before the servers start again")
-                .filter(ending -> areEnding)
+        return awaitTermination(situation, Gate.STOP, "before the servers start again")
+                .filter(waitDecision -> areTerminating)
                 .orElse(START);
     }
 
@@ -271,22 +275,22 @@ public final class Stop {
      * Waits at this gate until no member has an instance. Stalls after the progress deadline, because a server on an
      * unreachable node may run forever.
      */
-    static Optional<Decision> awaitEnd(Situation situation, Gate gate, String why) {
+    static Optional<Decision> awaitTermination(Situation situation, Gate gate, String context) {
         Instant deadline = Optional.ofNullable(situation.observed().status().rollout())
-                .filter(held -> gate.toString().equals(held.gate()))
-                .map(held -> Instant.parse(held.since()))
+                .filter(rolloutStatus -> gate.toString().equals(rolloutStatus.gate()))
+                .map(rolloutStatus -> Instant.parse(rolloutStatus.since()))
                 .orElse(situation.now())
                 .plus(situation.desired().spec().rollout().progressDeadline());
         return situation.observed().members().stream()
                 .filter(member -> member.instance().isPresent())
                 .findFirst()
                 .map(member -> {
-                    String ending = "member " + member.id() + " is ending, " + why;
+                    String message = "member " + member.id() + " is ending, " + context;
                     return situation.now().isBefore(deadline)
-                            ? new Decision.Wait(gate, ending, Optional.of(deadline))
+                            ? new Decision.Wait(gate, message, Optional.of(deadline))
                             : new Decision.Stalled(
                                     gate,
-                                    ending
+                                    message
                                             + ", and its node does not report that it has ended: repair that node, or kubectl delete node "
                                             + member.instance()
                                                     .flatMap(Instance::location)

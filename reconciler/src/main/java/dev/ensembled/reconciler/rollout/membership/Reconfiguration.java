@@ -41,27 +41,29 @@ import java.util.stream.Stream;
  */
 public final class Reconfiguration {
     private final Situation situation;
-    private final Membership committed;
-    private final Membership wanted;
+    private final Membership committedMembership;
+    private final Membership desiredMembership;
     private final int leader;
-    private final SyncedFollowers following;
+    private final SyncedFollowers syncedFollowers;
 
-    private Reconfiguration(Situation situation, Membership committed, int leader) {
+    private Reconfiguration(Situation situation, Membership committedMembership, int leader) {
         this.situation = situation;
-        this.committed = committed;
-        this.wanted = situation.desired().membership();
+        this.committedMembership = committedMembership;
+        this.desiredMembership = situation.desired().membership();
         this.leader = leader;
-        this.following = new SyncedFollowers(situation, leader);
+        this.syncedFollowers = new SyncedFollowers(situation, leader);
     }
 
-    /** Returns the next change, or the gate that holds it; empty if the membership is the desired one. */
+    /** Returns the next membership change, or the gate that blocks it; empty if the membership matches the spec. */
     public static Optional<Decision> next(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
-        Optional<Membership> committed = situation.membership();
-        if (leader.isEmpty() || committed.isEmpty() || restartsComeFirst(situation)) {
+        Optional<Membership> committedMembership = situation.membership();
+        if (leader.isEmpty() || committedMembership.isEmpty() || shouldRestartFirst(situation)) {
             return Optional.empty();
         }
-        return new Reconfiguration(situation, committed.get(), leader.get().id()).next();
+        return new Reconfiguration(
+                        situation, committedMembership.get(), leader.get().id())
+                .next();
     }
 
     /**
@@ -70,19 +72,19 @@ public final class Reconfiguration {
      */
     public static Optional<Decision> join(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
-        Optional<Membership> committed = situation.membership();
+        Optional<Membership> committedMembership = situation.membership();
         boolean restartsFollow =
                 situation.isReleased() && Rejection.stalling(situation).isEmpty();
-        boolean waits =
-                situation.plan().hasServersFromPreviousOwner() || (restartsFollow && restartsComeFirst(situation));
-        if (leader.isEmpty() || committed.isEmpty() || waits) {
+        boolean mustWait =
+                situation.plan().hasServersFromPreviousOwner() || (restartsFollow && shouldRestartFirst(situation));
+        if (leader.isEmpty() || committedMembership.isEmpty() || mustWait) {
             return Optional.empty();
         }
-        Reconfiguration steps =
-                new Reconfiguration(situation, committed.get(), leader.get().id());
+        Reconfiguration reconfiguration = new Reconfiguration(
+                situation, committedMembership.get(), leader.get().id());
         boolean groupsGoFirst = situation.refusal().isEmpty()
-                && steps.removeGroups().flatMap(Decision::act).isPresent();
-        return steps.join().filter(join -> join.act().isPresent() && !groupsGoFirst);
+                && reconfiguration.removeGroups().flatMap(Decision::act).isPresent();
+        return reconfiguration.join().filter(join -> join.act().isPresent() && !groupsGoFirst);
     }
 
     /**
@@ -93,7 +95,7 @@ public final class Reconfiguration {
      * leader rejects a reconfiguration and a follower ignores it. That follower would count votes by the old
      * membership, and two leaders could be elected.
      */
-    private static boolean restartsComeFirst(Situation situation) {
+    private static boolean shouldRestartFirst(Situation situation) {
         Plan plan = situation.plan();
         return plan.hasServersFromPreviousOwner()
                 || (plan.leaderHasOtherCredentials()
@@ -105,9 +107,10 @@ public final class Reconfiguration {
 
     /** Makes the leader hand off by becoming an observer; the next reconfiguration makes it a voter again. */
     public static Decision handOff(Situation situation, Member leader) {
-        Membership committed = situation.membership().orElseThrow();
-        return new Reconfiguration(situation, committed, leader.id())
-                .gated(MembershipChange.DEMOTE, leader.id(), committed.with(leader.id(), false));
+        Membership committedMembership = situation.membership().orElseThrow();
+        return new Reconfiguration(situation, committedMembership, leader.id())
+                .reconfigureIfAllowed(
+                        MembershipChange.DEMOTE, leader.id(), committedMembership.with(leader.id(), false));
     }
 
     /**
@@ -117,18 +120,25 @@ public final class Reconfiguration {
      */
     public static Optional<Decision> closePlainPort(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
-        Optional<Membership> committed = situation.membership();
+        Optional<Membership> committedMembership = situation.membership();
         return leader.isEmpty()
-                        || committed.isEmpty()
+                        || committedMembership.isEmpty()
                         || !situation.desired().spec().tls().requiredForClients()
-                        || committed.get().tlsOnly().containsAll(committed.get().ids())
+                        || committedMembership
+                                .get()
+                                .tlsOnly()
+                                .containsAll(committedMembership.get().ids())
                 ? Optional.empty()
                 : Optional.of(new Reconfiguration(
-                                situation, committed.get(), leader.get().id())
-                        .gated(
+                                situation,
+                                committedMembership.get(),
+                                leader.get().id())
+                        .reconfigureIfAllowed(
                                 MembershipChange.CLOSE_PLAIN_PORT,
                                 0,
-                                committed.get().withTlsOnly(committed.get().ids())));
+                                committedMembership
+                                        .get()
+                                        .withTlsOnly(committedMembership.get().ids())));
     }
 
     private Optional<Decision> next() {
@@ -142,32 +152,38 @@ public final class Reconfiguration {
     }
 
     private Optional<Decision> openPlainPort() {
-        return committed.tlsOnly().isEmpty() || situation.desired().spec().tls().requiredForClients()
+        return committedMembership.tlsOnly().isEmpty()
+                        || situation.desired().spec().tls().requiredForClients()
                 ? Optional.empty()
-                : Optional.of(gated(MembershipChange.OPEN_PLAIN_PORT, 0, committed.withTlsOnly(Set.of())));
+                : Optional.of(reconfigureIfAllowed(
+                        MembershipChange.OPEN_PLAIN_PORT, 0, committedMembership.withTlsOnly(Set.of())));
     }
 
     private Optional<Decision> removeGroups() {
-        return committed.groups().isEmpty() || !wanted.groups().isEmpty()
+        return committedMembership.groups().isEmpty()
+                        || !desiredMembership.groups().isEmpty()
                 ? Optional.empty()
-                : Optional.of(gated(MembershipChange.CHANGE_WEIGHTS, 0, committed.counting(Map.of(), Map.of())));
+                : Optional.of(reconfigureIfAllowed(
+                        MembershipChange.CHANGE_WEIGHTS, 0, committedMembership.counting(Map.of(), Map.of())));
     }
 
     private Optional<Decision> join() {
-        return wanted.ids().stream()
-                .filter(id -> !committed.has(id))
-                .filter(id -> serves(id))
-                .min(Comparator.comparing((Integer id) -> !wanted.voters().contains(id))
+        return desiredMembership.ids().stream()
+                .filter(id -> !committedMembership.has(id))
+                .filter(id -> isServing(id))
+                .min(Comparator.comparing(
+                                (Integer id) -> !desiredMembership.voters().contains(id))
                         .thenComparing(Comparator.naturalOrder()))
-                .map(id -> gated(MembershipChange.JOIN, id, grouped(committed.with(id, votes(id)))));
+                .map(id -> reconfigureIfAllowed(
+                        MembershipChange.JOIN, id, withGroups(committedMembership.with(id, isDesiredVoter(id)))));
     }
 
     private Optional<Decision> promote() {
-        return committed.observers().stream()
+        return committedMembership.observers().stream()
                 .sorted()
-                .filter(id -> votes(id) && !waitsForItsRestart(id))
+                .filter(id -> isDesiredVoter(id) && !isAwaitingRestart(id))
                 .findFirst()
-                .map(id -> promotion(id, grouped(committed.with(id, true))));
+                .map(id -> promoteOrRemove(id, withGroups(committedMembership.with(id, true))));
     }
 
     /**
@@ -175,41 +191,43 @@ public final class Reconfiguration {
      * not count as following, but a non-member does. So where necessary, as with a single voter, the observer is
      * removed first and then rejoins.
      */
-    private Decision promotion(int id, Membership to) {
-        return Quorum.of(to).isFormedBy(following.members())
-                ? gated(MembershipChange.PROMOTE, id, to)
-                : gated(MembershipChange.REMOVE, id, committed.without(id));
+    private Decision promoteOrRemove(int id, Membership newMembership) {
+        return Quorum.of(newMembership).isFormedBy(syncedFollowers.members())
+                ? reconfigureIfAllowed(MembershipChange.PROMOTE, id, newMembership)
+                : reconfigureIfAllowed(MembershipChange.REMOVE, id, committedMembership.without(id));
     }
 
     private Optional<Decision> demote() {
-        return leaderLast(committed.voters().stream()
-                        .filter(id -> wanted.observers().contains(id)))
-                .filter(id -> id != leader || !othersLeave())
-                .map(id -> gated(MembershipChange.DEMOTE, id, committed.with(id, false)));
+        return pickWithLeaderLast(committedMembership.voters().stream()
+                        .filter(id -> desiredMembership.observers().contains(id)))
+                .filter(id -> id != leader || !areOthersLeaving())
+                .map(id -> reconfigureIfAllowed(MembershipChange.DEMOTE, id, committedMembership.with(id, false)));
     }
 
     /** The next leader could also be due for removal, which would cause one more leader change. */
-    private boolean othersLeave() {
-        return committed.ids().stream().anyMatch(id -> id != leader && !wanted.has(id));
+    private boolean areOthersLeaving() {
+        return committedMembership.ids().stream().anyMatch(id -> id != leader && !desiredMembership.has(id));
     }
 
     private Optional<Decision> remove() {
-        return leaderLast(committed.ids().stream().filter(id -> !wanted.has(id)))
+        return pickWithLeaderLast(committedMembership.ids().stream().filter(id -> !desiredMembership.has(id)))
                 .map(id -> id == leader
-                        ? gated(MembershipChange.DEMOTE, id, committed.with(id, false))
-                        : gated(MembershipChange.REMOVE, id, committed.without(id)));
+                        ? reconfigureIfAllowed(MembershipChange.DEMOTE, id, committedMembership.with(id, false))
+                        : reconfigureIfAllowed(MembershipChange.REMOVE, id, committedMembership.without(id)));
     }
 
     private Optional<Decision> changeWeights() {
-        boolean sameMembers = committed.voters().equals(wanted.voters())
-                && committed.observers().equals(wanted.observers());
-        return !sameMembers || committed.sameAs(wanted)
+        boolean hasSameMembers = committedMembership.voters().equals(desiredMembership.voters())
+                && committedMembership.observers().equals(desiredMembership.observers());
+        return !hasSameMembers || committedMembership.sameAs(desiredMembership)
                 ? Optional.empty()
-                : Optional.of(gated(
-                        MembershipChange.CHANGE_WEIGHTS, 0, committed.counting(wanted.groups(), wanted.weights())));
+                : Optional.of(reconfigureIfAllowed(
+                        MembershipChange.CHANGE_WEIGHTS,
+                        0,
+                        committedMembership.counting(desiredMembership.groups(), desiredMembership.weights())));
     }
 
-    private Optional<Integer> leaderLast(Stream<Integer> members) {
+    private Optional<Integer> pickWithLeaderLast(Stream<Integer> members) {
         return members.min(Comparator.comparing((Integer id) -> id == leader).thenComparing(Comparator.reverseOrder()));
     }
 
@@ -217,7 +235,7 @@ public final class Reconfiguration {
      * A member that handed off the leadership is restarted before it is promoted again. If that restart waits for a
      * user, the member is promoted first, because the ensemble tolerates fewer failures meanwhile.
      */
-    private boolean waitsForItsRestart(int id) {
+    private boolean isAwaitingRestart(int id) {
         return restartAfterHandOff(id)
                 .filter(member -> situation.isReleased())
                 .filter(member -> GateCheck.firstClosed(DisruptionGates.userControlled(member), situation)
@@ -233,80 +251,86 @@ public final class Reconfiguration {
                 .findFirst();
     }
 
-    private boolean votes(int id) {
-        return wanted.voters().contains(id);
+    private boolean isDesiredVoter(int id) {
+        return desiredMembership.voters().contains(id);
     }
 
-    private boolean serves(int id) {
+    private boolean isServing(int id) {
         return situation.observed().members().stream().anyMatch(member -> member.id() == id && member.serves());
     }
 
     /** Where votes are counted by groups, every voter has to be in a group. */
-    private Membership grouped(Membership next) {
-        if (committed.groups().isEmpty()) {
-            return next;
+    private Membership withGroups(Membership membership) {
+        if (committedMembership.groups().isEmpty()) {
+            return membership;
         }
-        Map<Integer, Integer> groups = new TreeMap<>(wanted.groups());
-        groups.putAll(committed.groups());
-        Map<Integer, Integer> weights = new TreeMap<>(wanted.weights());
-        weights.putAll(committed.weights());
-        groups.keySet().retainAll(next.voters());
-        weights.keySet().retainAll(next.voters());
-        return next.counting(groups, weights);
+        Map<Integer, Integer> groups = new TreeMap<>(desiredMembership.groups());
+        groups.putAll(committedMembership.groups());
+        Map<Integer, Integer> weights = new TreeMap<>(desiredMembership.weights());
+        weights.putAll(committedMembership.weights());
+        groups.keySet().retainAll(membership.voters());
+        weights.keySet().retainAll(membership.voters());
+        return membership.counting(groups, weights);
     }
 
-    private Decision gated(MembershipChange change, int member, Membership to) {
+    private Decision reconfigureIfAllowed(MembershipChange change, int member, Membership newMembership) {
         List<GateCheck> gates = List.of(
                 new GateCheck(
                         Gate.PAUSED,
-                        all -> change == MembershipChange.PROMOTE
-                                        && to.sameAs(wanted)
+                        currentSituation -> change == MembershipChange.PROMOTE
+                                        && newMembership.sameAs(desiredMembership)
                                         && restartAfterHandOff(member).isPresent()
                                 ? Optional.empty()
-                                : DisruptionGates.notPaused(all)),
+                                : DisruptionGates.notPaused(currentSituation)),
                 new GateCheck(
                         Gate.WINDOW,
-                        all -> restoresTolerance(change, member, to)
+                        currentSituation -> restoresTolerance(change, member, newMembership)
                                 ? Optional.empty()
-                                : DisruptionGates.windowIsOpen(all)),
-                new GateCheck(Gate.RECONFIGURATION_QUORUM, all -> following.wouldBeQuorumOf(to)));
+                                : DisruptionGates.windowIsOpen(currentSituation)),
+                new GateCheck(
+                        Gate.RECONFIGURATION_QUORUM, currentSituation -> syncedFollowers.checkQuorumOf(newMembership)));
         HostPort address = situation.observed().addressOf(leader);
         return GateCheck.firstClosed(gates, situation)
                 .orElseGet(() -> new Decision.Act(
-                        new EnsembleStep.Reconfigure(change, member, committed, to, address), reason(change, member)));
+                        new EnsembleStep.Reconfigure(change, member, committedMembership, newMembership, address),
+                        describeReason(change, member)));
     }
 
     /**
      * A voter that returns after losing its data does not wait for a window, because the ensemble tolerates fewer
      * failures until it is back. If two voters return, only the second one restores the tolerance.
      */
-    private boolean restoresTolerance(MembershipChange change, int member, Membership to) {
-        boolean votesAgain = (change == MembershipChange.JOIN || change == MembershipChange.PROMOTE) && votes(member);
-        Membership all = to;
-        for (int id : wanted.voters()) {
-            all = committed.has(id) || !serves(id) ? all : all.with(id, true);
+    private boolean restoresTolerance(MembershipChange change, int member, Membership newMembership) {
+        boolean regainsVote =
+                (change == MembershipChange.JOIN || change == MembershipChange.PROMOTE) && isDesiredVoter(member);
+        Membership finalMembership = newMembership;
+        for (int id : desiredMembership.voters()) {
+            finalMembership =
+                    committedMembership.has(id) || !isServing(id) ? finalMembership : finalMembership.with(id, true);
         }
-        return votesAgain && tolerated(grouped(all)) > tolerated(committed);
+        return regainsVote && toleratedFailures(withGroups(finalMembership)) > toleratedFailures(committedMembership);
     }
 
-    private static int tolerated(Membership membership) {
+    private static int toleratedFailures(Membership membership) {
         return Quorum.of(membership).margin(membership.voters());
     }
 
-    private String reason(MembershipChange change, int member) {
-        String counts =
-                "the committed configuration has " + counts(committed) + "; the spec asks for " + counts(wanted);
+    private String describeReason(MembershipChange change, int member) {
+        String countSummary = "the committed configuration has " + describeCounts(committedMembership)
+                + "; the spec asks for " + describeCounts(desiredMembership);
         return switch (change) {
             case CHANGE_WEIGHTS -> "the spec changes groups or weights";
             case CLOSE_PLAIN_PORT -> "spec.tls.client.required is true";
             case OPEN_PLAIN_PORT -> "spec.tls.client.required is false";
             case DEMOTE ->
-                member == leader ? "it leads, and another voter has to lead before it leaves; " + counts : counts;
-            case JOIN, REMOVE, PROMOTE -> counts;
+                member == leader
+                        ? "it leads, and another voter has to lead before it leaves; " + countSummary
+                        : countSummary;
+            case JOIN, REMOVE, PROMOTE -> countSummary;
         };
     }
 
-    private static String counts(Membership membership) {
+    private static String describeCounts(Membership membership) {
         return "voters: " + membership.voters().size() + ", observers: "
                 + membership.observers().size();
     }

@@ -35,19 +35,19 @@ public final class StartPermits {
 
     public static Optional<Decision> next(Situation situation) {
         return situation.isBootstrapped()
-                ? learner(situation).or(() -> restoredMember(situation))
-                : bootstrapMember(situation);
+                ? permitLearner(situation).or(() -> permitRestoredMember(situation))
+                : permitBootstrapMember(situation);
     }
 
     /**
      * Permits servers whose volumes a user has declared as restored from a different ensemble, if no server of this
      * ensemble has ever served. The servers with data form the ensemble, and the others join later.
      */
-    private static Optional<Decision> restoredMember(Situation situation) {
-        List<Member> wanted = situation.observed().members().stream()
+    private static Optional<Decision> permitRestoredMember(Situation situation) {
+        List<Member> desiredMembers = situation.observed().members().stream()
                 .filter(member -> situation.isDesiredMember(member.id()))
                 .toList();
-        boolean allReported = wanted.stream().allMatch(member -> member.instance()
+        boolean allReported = desiredMembers.stream().allMatch(member -> member.instance()
                 .filter(instance -> instance.disk() != Disk.FINE || isRestored(instance))
                 .isPresent());
         if (situation.desired().requests().restoredFrom().isEmpty()
@@ -58,17 +58,17 @@ public final class StartPermits {
                 || !allReported) {
             return Optional.empty();
         }
-        Membership restored = situation.desired().membership();
-        for (Member member : wanted) {
+        Membership restoredMembership = situation.desired().membership();
+        for (Member member : desiredMembers) {
             boolean hasData = member.instance()
                     .filter(instance -> instance.disk() == Disk.FOREIGN || isRestored(instance))
                     .isPresent();
-            restored = hasData ? restored : restored.without(member.id());
+            restoredMembership = hasData ? restoredMembership : restoredMembership.without(member.id());
         }
-        Membership first = restored;
-        return wanted.stream()
-                .filter(member -> first.has(member.id()))
-                .flatMap(member -> permit(situation, member, StartPermit.RESTORE, first).stream())
+        Membership initialMembership = restoredMembership;
+        return desiredMembers.stream()
+                .filter(member -> initialMembership.has(member.id()))
+                .flatMap(member -> permit(situation, member, StartPermit.RESTORE, initialMembership).stream())
                 .findFirst();
     }
 
@@ -77,24 +77,26 @@ public final class StartPermits {
      * Backup tools copy permits, and the start script of older revisions accepts any permit.
      */
     public static List<Instance> spent(Observed observed) {
-        Optional<Membership> committed =
+        Optional<Membership> committedMembership =
                 Membership.newest(observed.members().stream().map(Member::server));
         return observed.members().stream()
                 .flatMap(member -> member
                         .instance()
                         .filter(Instance::carriesPermit)
-                        .filter(instance -> instance.permit().isEmpty() || startsByItself(member, committed))
+                        .filter(instance ->
+                                instance.permit().isEmpty() || canStartWithoutPermit(member, committedMembership))
                         .stream())
                 .toList();
     }
 
     /** A learner needs its permit at each start, until it has seen the membership that lists it. */
-    private static boolean startsByItself(Member member, Optional<Membership> committed) {
+    private static boolean canStartWithoutPermit(Member member, Optional<Membership> committedMembership) {
         return member.server()
                 .serving()
                 .map(Server.Serving::membership)
-                .filter(own -> own.has(member.id())
-                        && own.version() == committed.orElseThrow().version())
+                .filter(reportedMembership -> reportedMembership.has(member.id())
+                        && reportedMembership.version()
+                                == committedMembership.orElseThrow().version())
                 .isPresent();
     }
 
@@ -102,7 +104,7 @@ public final class StartPermits {
         return instance.permit().filter(permit -> permit == StartPermit.RESTORE).isPresent();
     }
 
-    private static Optional<Decision> bootstrapMember(Situation situation) {
+    private static Optional<Decision> permitBootstrapMember(Situation situation) {
         Membership bootstrapMembership = Bootstrap.bootstrapMembership(
                 situation.desired(), situation.observed().status());
         return situation.observed().members().stream()
@@ -111,27 +113,27 @@ public final class StartPermits {
                 .findFirst();
     }
 
-    private static Optional<Decision> learner(Situation situation) {
-        Optional<Membership> committed = situation.membership();
-        if (committed.isEmpty() || !situation.hasQuorum()) {
+    private static Optional<Decision> permitLearner(Situation situation) {
+        Optional<Membership> committedMembership = situation.membership();
+        if (committedMembership.isEmpty() || !situation.hasQuorum()) {
             return Optional.empty();
         }
         return situation.observed().members().stream()
                 .filter(member -> situation.isDesiredMember(member.id()))
-                .filter(member -> !committed.get().has(member.id()))
-                .flatMap(member -> permit(situation, member, StartPermit.JOIN, committed.get()).stream())
+                .filter(member -> !committedMembership.get().has(member.id()))
+                .flatMap(member -> permit(situation, member, StartPermit.JOIN, committedMembership.get()).stream())
                 .findFirst();
     }
 
     private static Optional<Decision> permit(
             Situation situation, Member member, StartPermit kind, Membership membership) {
         Optional<Instance> instance = member.instance()
-                .filter(found -> found.phase() != Phase.TERMINATING && found.phase() != Phase.UNKNOWN)
-                .filter(found -> !member.serves());
+                .filter(candidate -> candidate.phase() != Phase.TERMINATING && candidate.phase() != Phase.UNKNOWN)
+                .filter(candidate -> !member.serves());
         if (instance.isEmpty()) {
             return Optional.empty();
         }
-        if (newInstanceMayStart(kind, instance.get()) && needsNewInstance(situation, instance.get())) {
+        if (canNewInstanceStart(kind, instance.get()) && needsNewInstance(situation, instance.get())) {
             return Optional.of(new Decision.Act(
                     new MemberStep.Replace(member.id(), instance.get(), List.of(RestartReason.DISK_REFUSED)),
                     "a new instance of member " + member.id() + " can start at once, and this one cannot"));
@@ -152,15 +154,15 @@ public final class StartPermits {
      * A learner moves its old data aside. A bootstrap member does not, because its data may be the only copy. A new pod
      * would report restored data late, so a pod with such data is kept.
      */
-    private static boolean newInstanceMayStart(StartPermit kind, Instance instance) {
+    private static boolean canNewInstanceStart(StartPermit kind, Instance instance) {
         return kind == StartPermit.JOIN || instance.disk() == Disk.BLANK;
     }
 
     /** Whether this instance is in restart backoff, or has used up its start permit. */
     private static boolean needsNewInstance(Situation situation, Instance instance) {
-        boolean permitUsedUp = instance.permit().isPresent()
+        boolean isPermitUsedUp = instance.permit().isPresent()
                 && situation.now().isAfter(instance.since().plus(PERMIT_TIMEOUT));
-        boolean inBackOff = instance.permit().isEmpty() && instance.problem() == Problem.BACK_OFF;
-        return instance.disk() != Disk.FINE && instance.knownNotRunning() && (permitUsedUp || inBackOff);
+        boolean isInBackOff = instance.permit().isEmpty() && instance.problem() == Problem.BACK_OFF;
+        return instance.disk() != Disk.FINE && instance.knownNotRunning() && (isPermitUsedUp || isInBackOff);
     }
 }

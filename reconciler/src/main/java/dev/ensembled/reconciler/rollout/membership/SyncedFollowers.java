@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 record SyncedFollowers(Situation situation, int leader) {
 
-    /** The servers that report that they follow, and the leader itself. */
+    /** Returns the leader and the servers that report that they are following it. */
     Set<Integer> members() {
         return situation.counted().stream()
                 .filter(member -> member.server()
@@ -30,22 +30,24 @@ record SyncedFollowers(Situation situation, int leader) {
     }
 
     /** Closes the gate for a change that could lose the quorum (docs/invariants.md, rule 8). */
-    Optional<Closed> wouldBeQuorumOf(Membership next) {
-        long others = situation.observed().members().stream()
+    Optional<Closed> checkQuorumOf(Membership newMembership) {
+        long expectedLearners = situation.observed().members().stream()
                         .filter(member -> member.id() != leader && mayBeLearner(member))
                         .count()
-                + (mayBeBackedUp() ? 1 : 0);
-        if (learners() < others) {
-            return Closed.because("the leader reports " + learners() + " of " + others
+                + (isBackupPossiblyRunning() ? 1 : 0);
+        if (learnerCount() < expectedLearners) {
+            return Closed.because("the leader reports " + learnerCount() + " of " + expectedLearners
                     + " learners, so it is not certain which servers are in sync"
-                    + (mayBeBackedUp() ? "; the data is being backed up" : ""));
+                    + (isBackupPossiblyRunning() ? "; the data is being backed up" : ""));
         }
         Set<Integer> members = members();
-        return Quorum.of(next).isFormedBy(members)
+        return Quorum.of(newMembership).isFormedBy(members)
                 ? Optional.empty()
                 : Closed.because("after the change only "
-                        + members.stream().filter(next.voters()::contains).count() + " of "
-                        + next.voters().size() + " voters would be in sync, which is not a quorum");
+                        + members.stream()
+                                .filter(newMembership.voters()::contains)
+                                .count() + " of "
+                        + newMembership.voters().size() + " voters would be in sync, which is not a quorum");
     }
 
     /**
@@ -57,7 +59,7 @@ record SyncedFollowers(Situation situation, int leader) {
     }
 
     /** The server that takes a backup is also a learner, although it is not a member. */
-    private boolean mayBeBackedUp() {
+    private boolean isBackupPossiblyRunning() {
         return situation.desired().spec().backup() != null
                 && situation
                         .observed()
@@ -67,7 +69,7 @@ record SyncedFollowers(Situation situation, int leader) {
                         .isEmpty();
     }
 
-    private int learners() {
+    private int learnerCount() {
         return situation
                 .observed()
                 .leader()

@@ -39,59 +39,65 @@ final class DataLoss {
     private DataLoss() {}
 
     static Optional<Decision> next(Situation situation) {
-        Optional<Membership> committed = situation.membership();
-        if (committed.isPresent() && situation.observed().leader().isPresent()) {
+        Optional<Membership> committedMembership = situation.membership();
+        if (committedMembership.isPresent() && situation.observed().leader().isPresent()) {
             for (Member member : situation.observed().members()) {
-                if (committed.get().has(member.id()) && cannotServe(situation, member)) {
-                    List<GateCheck> gates = gates(member, committed.get());
+                if (committedMembership.get().has(member.id()) && cannotServe(situation, member)) {
+                    List<GateCheck> gates = gates(member, committedMembership.get());
                     if (GateCheck.firstClosed(gates, situation).isEmpty()) {
-                        return Optional.of(remove(situation, member, committed.get()));
+                        return Optional.of(remove(situation, member, committedMembership.get()));
                     }
                 }
             }
         }
         return StrandedMembers.of(situation)
                 .flatMap(StrandedMembers::stall)
-                .or(() -> unrecoverable(situation))
-                .or(() -> askedInSpiteOfARemedy(situation))
-                .or(() -> reportedLoss(situation));
+                .or(() -> stallIfUnrecoverable(situation))
+                .or(() -> restoreIfRequested(situation))
+                .or(() -> keepReportedLoss(situation));
     }
 
     /**
      * A damaged file can look like a cause that has a remedy. No restore is offered then, but a user may still request
      * one.
      */
-    private static Optional<Decision> askedInSpiteOfARemedy(Situation situation) {
+    private static Optional<Decision> restoreIfRequested(Situation situation) {
         Predicate<Member> needsRepair = member -> UnavailableMember.needsRepair(situation, member);
         boolean isLost = situation.isBootstrapped()
                 && situation.serving().isEmpty()
                 && situation.counted().stream().anyMatch(needsRepair)
-                && !quorumHasItsDataWithout(situation, needsRepair);
+                && !hasDataQuorumWithout(situation, needsRepair);
         return isLost ? Restoration.asked(situation) : Optional.empty();
     }
 
-    /** Why a member that lost its data is not removed from the membership yet; empty if no gate is closed. */
-    static Optional<String> removalHeldBecause(Situation situation, Member member) {
+    /**
+     * Returns why a member that lost its data has not been removed from the membership yet; empty if no gate is closed.
+     */
+    static Optional<String> findRemovalBlocker(Situation situation, Member member) {
         return situation
                 .membership()
-                .filter(committed -> committed.has(member.id()))
-                .flatMap(committed -> gates(member, committed).stream()
+                .filter(committedMembership -> committedMembership.has(member.id()))
+                .flatMap(committedMembership -> gates(member, committedMembership).stream()
                         .flatMap(gate -> gate.check().apply(situation).stream())
                         .map(Closed::reason)
                         .findFirst());
     }
 
-    private static Decision remove(Situation situation, Member member, Membership committed) {
+    private static Decision remove(Situation situation, Member member, Membership committedMembership) {
         HostPort leader = situation
                 .observed()
                 .addressOf(situation.observed().leader().orElseThrow().id());
-        String why = member.lostItsData()
+        String reason = member.lostItsData()
                 ? "member " + member.id() + " " + describeDisk(member) + ": it has to join again as a new member"
                 : "member " + member.id() + " is to leave and is not running";
         return new Decision.Act(
                 new EnsembleStep.Reconfigure(
-                        MembershipChange.REMOVE, member.id(), committed, committed.without(member.id()), leader),
-                why);
+                        MembershipChange.REMOVE,
+                        member.id(),
+                        committedMembership,
+                        committedMembership.without(member.id()),
+                        leader),
+                reason);
     }
 
     private static boolean cannotServe(Situation situation, Member member) {
@@ -111,15 +117,15 @@ final class DataLoss {
                 .filter(instance -> instance.phase() == Phase.RUNNING || instance.knownNotRunning())
                 .filter(instance -> situation.isPastDeadline(member) && Evidence.isComplete(situation, member))
                 .isPresent();
-        return isPastDeadline || (doesNotRun(member) && !isRestarted);
+        return isPastDeadline || (isNotRunning(member) && !isRestarted);
     }
 
-    private static boolean doesNotRun(Member member) {
+    private static boolean isNotRunning(Member member) {
         return member.instance().map(Instance::knownNotRunning).orElse(true);
     }
 
-    /** The gates before the ensemble gives up the data of a member. */
-    static List<GateCheck> gates(Member member, Membership committed) {
+    /** Returns the gates that must be open before the ensemble gives up a member's data. */
+    static List<GateCheck> gates(Member member, Membership committedMembership) {
         return List.of(
                 new GateCheck(Gate.LOSS_PAUSED, DisruptionGates::notPaused),
                 new GateCheck(Gate.LOSS_BLIND, situation -> situation.counted().stream()
@@ -128,37 +134,40 @@ final class DataLoss {
                         .flatMap(other -> Closed.because("member " + other.id() + " cannot be read"))),
                 new GateCheck(
                         Gate.LOSS_QUORUM,
-                        situation -> quorumBeforeAndAfter(situation, member, committed)
+                        situation -> hasQuorumBeforeAndAfter(situation, member, committedMembership)
                                 ? Optional.empty()
                                 : Closed.because("the others are not a quorum without member " + member.id())));
     }
 
-    private static boolean quorumBeforeAndAfter(Situation situation, Member member, Membership committed) {
-        Set<Integer> others = new TreeSet<>(situation.servingVoters());
-        others.remove(member.id());
+    private static boolean hasQuorumBeforeAndAfter(Situation situation, Member member, Membership committedMembership) {
+        Set<Integer> otherVoters = new TreeSet<>(situation.servingVoters());
+        otherVoters.remove(member.id());
         return situation.hasQuorumWithout(member.id())
-                && Quorum.of(committed.without(member.id())).isFormedBy(others);
+                && Quorum.of(committedMembership.without(member.id())).isFormedBy(otherVoters);
     }
 
     /**
-     * Whether all these members run and none finds a leader. Until then, a member with data may still start serving,
-     * and report that the members without data are not in the membership.
+     * Whether all these members are running and none has found a leader. Until then, a member with data may still start
+     * serving, and report that the members without data are not in the membership.
      */
-    private static boolean allFindNoLeader(Situation situation, Set<Integer> others) {
+    private static boolean areAllLeaderless(Situation situation, Set<Integer> otherVoters) {
         return situation.observed().members().stream()
-                .filter(member -> others.contains(member.id()))
+                .filter(member -> otherVoters.contains(member.id()))
                 .allMatch(member -> member.server().isNotServing());
     }
 
-    /** Whether the members that can start with their data are a quorum, so that all others can join again by themselves. */
-    static boolean quorumHasItsData(Situation situation) {
-        return quorumHasItsDataWithout(situation, DataLoss::hasLogOfZeros);
+    /**
+     * Whether the members that can start with their data form a quorum, so that all other members can rejoin
+     * automatically.
+     */
+    static boolean hasDataQuorum(Situation situation) {
+        return hasDataQuorumWithout(situation, DataLoss::hasLogOfZeros);
     }
 
-    private static boolean quorumHasItsDataWithout(Situation situation, Predicate<Member> doubtful) {
+    private static boolean hasDataQuorumWithout(Situation situation, Predicate<Member> isExcluded) {
         return Quorum.of(situation.members())
                 .isFormedBy(situation.counted().stream()
-                        .filter(member -> !member.lostItsData() && !doubtful.test(member))
+                        .filter(member -> !member.lostItsData() && !isExcluded.test(member))
                         .map(Member::id)
                         .collect(toSet()));
     }
@@ -170,16 +179,16 @@ final class DataLoss {
     }
 
     /** Stalls the ensemble if the members that still have their data are not a quorum. */
-    private static Optional<Decision> unrecoverable(Situation situation) {
+    private static Optional<Decision> stallIfUnrecoverable(Situation situation) {
         if (!situation.isBootstrapped()) {
             return Optional.empty();
         }
-        Optional<Membership> known = Bootstrap.committed(
+        Optional<Membership> knownMembership = Bootstrap.committed(
                 situation.observed().members(), situation.observed().status());
         // If the membership is unknown, every server with an instance may vote, even one that the spec now lists as an
         // observer.
-        Set<Integer> voters = known.map(Membership::voters).orElseGet(situation.observed()::instances);
-        List<Member> lost = situation.observed().members().stream()
+        Set<Integer> voters = knownMembership.map(Membership::voters).orElseGet(situation.observed()::instances);
+        List<Member> lostMembers = situation.observed().members().stream()
                 .filter(member -> voters.contains(member.id()) && member.lostItsData())
                 // Such a member has all of its data, and needs no backup.
                 .filter(member -> !hasLogOfZeros(member))
@@ -187,32 +196,32 @@ final class DataLoss {
                 .filter(member ->
                         member.instance().filter(StartPermits::isRestored).isEmpty())
                 .toList();
-        Set<Integer> others = new TreeSet<>(voters);
-        lost.forEach(member -> others.remove(member.id()));
-        Quorum quorum = known.map(Quorum::of).orElseGet(() -> Quorum.ofMajority(voters));
-        boolean membershipMayBeReported = known.isEmpty() && !allFindNoLeader(situation, others);
-        if (lost.isEmpty() || membershipMayBeReported || quorum.isFormedBy(others)) {
+        Set<Integer> otherVoters = new TreeSet<>(voters);
+        lostMembers.forEach(member -> otherVoters.remove(member.id()));
+        Quorum quorum = knownMembership.map(Quorum::of).orElseGet(() -> Quorum.ofMajority(voters));
+        boolean membershipMayBeReported = knownMembership.isEmpty() && !areAllLeaderless(situation, otherVoters);
+        if (lostMembers.isEmpty() || membershipMayBeReported || quorum.isFormedBy(otherVoters)) {
             return Optional.empty();
         }
-        RestoreAdvice advice = new RestoreAdvice(situation, others);
+        RestoreAdvice advice = new RestoreAdvice(situation, otherVoters);
         return Restoration.asked(situation)
-                .or(() -> reportedLoss(situation))
+                .or(() -> keepReportedLoss(situation))
                 .or(() -> Optional.of(new Decision.Stalled(
                         Gate.DATA_LOST,
-                        lost.stream()
+                        lostMembers.stream()
                                         .map(member -> "member " + member.id() + " " + describeDisk(member))
                                         .collect(joining("; "))
-                                + ". " + others.size() + " of " + voters.size()
+                                + ". " + otherVoters.size() + " of " + voters.size()
                                 + " voters have their data, which is not a quorum. Restore the volumes of "
-                                + (lost.size() == 1 ? "that member" : "these members")
+                                + (lostMembers.size() == 1 ? "that member" : "these members")
                                 + " or their content from a backup; no member is restarted until then"
-                                + (known.isPresent()
+                                + (knownMembership.isPresent()
                                         ? ""
                                         : ". The status is lost too, so the membership is unknown: if the"
                                                 + " spec keeps the members that still have data from serving, correct it first")
-                                + digestHint(lost) + restoredHint(situation, lost)
-                                + advice.fromSurvivor()
-                                + advice.fromBackup(backup -> Requests.command(
+                                + digestHint(lostMembers) + restoredHint(situation, lostMembers)
+                                + advice.describeSurvivorRecovery()
+                                + advice.describeBackupRestore(backup -> Requests.command(
                                         situation.desired().id(),
                                         Requests.RESTORE,
                                         newRequest(situation, backup.time()))))));
@@ -222,33 +231,33 @@ final class DataLoss {
      * The kubelet keeps restarting a container that rejected its disk, and nothing is known about that disk until the container exits again. The
      * reported loss stands meanwhile; otherwise the gate would alternate with {@link Gate#MEMBER_DOWN}, and notify each time. No step follows from it.
      */
-    private static Optional<Decision> reportedLoss(Situation situation) {
+    private static Optional<Decision> keepReportedLoss(Situation situation) {
         return Optional.ofNullable(situation.observed().status().rollout())
-                .filter(reported -> Gate.DATA_LOST.toString().equals(reported.gate()))
-                .filter(reported ->
-                        situation.serving().isEmpty() && awaitsDiskChecks(situation, Instant.parse(reported.since())))
-                .map(reported -> new Decision.Stalled(Gate.DATA_LOST, reported.reason()));
+                .filter(rolloutStatus -> Gate.DATA_LOST.toString().equals(rolloutStatus.gate()))
+                .filter(rolloutStatus -> situation.serving().isEmpty()
+                        && awaitsDiskChecks(situation, Instant.parse(rolloutStatus.since())))
+                .map(rolloutStatus -> new Decision.Stalled(Gate.DATA_LOST, rolloutStatus.reason()));
     }
 
     /** Whether a quorum of data depends on containers that have just been restarted. A pod that is newer than the report may have a restored volume. */
-    private static boolean awaitsDiskChecks(Situation situation, Instant reported) {
+    private static boolean awaitsDiskChecks(Situation situation, Instant reportTime) {
         Predicate<Member> isChecking = member -> member.server().isDown()
                 && member.instance()
                         .filter(instance -> instance.phase() == Phase.RUNNING
-                                && !instance.created().isAfter(reported))
+                                && !instance.created().isAfter(reportTime))
                         .isPresent();
-        return situation.counted().stream().anyMatch(isChecking) && !quorumHasItsDataWithout(situation, isChecking);
+        return situation.counted().stream().anyMatch(isChecking) && !hasDataQuorumWithout(situation, isChecking);
     }
 
     /** Returns a request value that is stable across cycles, and differs from the last handled request. */
     private static String newRequest(Situation situation, String source) {
-        String first = source + ",1";
-        return first.equals(situation.observed().status().memory().handledRestore()) ? source + ",2" : first;
+        String firstValue = source + ",1";
+        return firstValue.equals(situation.observed().status().memory().handledRestore()) ? source + ",2" : firstValue;
     }
 
     /** Intact snapshots look damaged to a server with other settings, and a restore would lose writes for nothing. */
-    private static String digestHint(List<Member> lost) {
-        boolean isUnreadable = lost.stream()
+    private static String digestHint(List<Member> lostMembers) {
+        boolean isUnreadable = lostMembers.stream()
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(instance -> instance.disk() == Instance.Disk.CORRUPT);
         return isUnreadable
@@ -261,15 +270,15 @@ final class DataLoss {
      * Explains how to use volumes that were restored from a different ensemble, if no server of this ensemble has ever
      * served.
      */
-    private static String restoredHint(Situation situation, List<Member> lost) {
-        boolean ofAnother = Bootstrap.committed(
+    private static String restoredHint(Situation situation, List<Member> lostMembers) {
+        boolean hasForeignVolumes = Bootstrap.committed(
                                 situation.observed().members(),
                                 situation.observed().status())
                         .isEmpty()
-                && lost.stream()
+                && lostMembers.stream()
                         .flatMap(member -> member.instance().stream())
                         .anyMatch(instance -> instance.disk() == Instance.Disk.FOREIGN);
-        return ofAnother
+        return hasForeignVolumes
                 ? ". If these volumes were restored from another ensemble to become this one: "
                         + Requests.command(situation.desired().id(), Requests.RESTORED_FROM, "NAMESPACE/NAME")
                 : "";

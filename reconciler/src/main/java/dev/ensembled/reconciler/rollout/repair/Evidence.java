@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <p>There are three independent sources:
  *
  * <ol>
- * <li>The platform: the container never started or has exited, and nothing answers at its address. This source is
+ * <li>The platform: the container never started or has exited, and nothing responds at its address. This source is
  *     sufficient alone.
  * <li>The server: it reports that it does not serve ({@link Server.NotServing}) or nothing listens ({@link
  *     Server.Down}), and its readiness probe fails. The report and the probe ask the same server and can be wrong
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * counting this server instead.
  *
  * <p>If no quorum is visible without the server, it may belong to an unseen quorum or even lead it, as a leader does
- * that answers wrongly while its followers serve. Any other server that serves or cannot be read then suggests that
+ * that reports a wrong state while its followers serve. Any other server that serves or cannot be read then suggests that
  * this server serves too. The proof is complete only if all other servers are readable and none has served until the
  * progress deadline.
  *
@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * while the leader has no learner that might be this server.
  *
  * <p>There is no delay for a server whose log shows that the leader's data is too large for it. It cannot be about to
- * serve, and its retries interrupt its answers so often that the sources would never agree for long.
+ * serve, and its retries interrupt its responses so often that the sources would never agree for long.
  *
  * <p>The status records since when the sources have agreed, and shows a member as unknown while its report is
  * contradicted. Without proof, an instance is only evicted like a healthy member; see {@link Unready}.
@@ -69,16 +69,16 @@ public final class Evidence {
         this.member = member;
     }
 
-    /** The gates that are open when it is known that no server serves in the instance. */
+    /** Returns the gates that are open once the instance is known not to be serving. */
     static List<GateCheck> gates(Member member) {
         Evidence evidence = new Evidence(member);
         return List.of(
-                new GateCheck(Gate.REPLACEMENT_SERVES, evidence::serverReportsNotServing),
-                new GateCheck(Gate.REPLACEMENT_PROBE, evidence::probeReportsNotReady),
-                new GateCheck(Gate.REPLACEMENT_EVIDENCE, evidence::othersAgree));
+                new GateCheck(Gate.REPLACEMENT_SERVES, evidence::checkServerReport),
+                new GateCheck(Gate.REPLACEMENT_PROBE, evidence::checkReadinessProbe),
+                new GateCheck(Gate.REPLACEMENT_EVIDENCE, evidence::checkOtherServers));
     }
 
-    /** Whether it is known that no server serves in the instance. */
+    /** Whether the instance is known not to be serving. */
     static boolean isComplete(Situation situation, Member member) {
         return gates(member).stream()
                 .allMatch(gate -> gate.check().apply(situation).isEmpty());
@@ -87,13 +87,15 @@ public final class Evidence {
     /** Returns what contradicts a member's report that it does not serve; empty if nothing does. */
     public static Optional<String> contradiction(Situation situation, Member member) {
         Evidence evidence = new Evidence(member);
-        return evidence.processHasEnded()
-                        || evidence.serverReportsNotServing(situation).isPresent()
+        return evidence.hasProcessExited()
+                        || evidence.checkServerReport(situation).isPresent()
                 ? Optional.empty()
-                : evidence.contradicted(situation);
+                : evidence.findContradiction(situation);
     }
 
-    /** Whether the server answers neither ensembled nor its probe, although its process runs on a node that is alive. */
+    /**
+     * Whether the server responds to neither ensembled nor its probe, although its process is running on a live node.
+     */
     static boolean isUnresponsive(Member member) {
         return member.server().timedOut()
                 && member.instance()
@@ -107,7 +109,7 @@ public final class Evidence {
         return isUnresponsive(member) && !member.instance().orElseThrow().starting();
     }
 
-    /** When the sources will have agreed for long enough about a member that the leader has dropped. */
+    /** Returns when the sources will have agreed for long enough about a member that the leader has dropped. */
     static Instant agreedAt(Situation situation, Member member) {
         return new Evidence(member)
                 .agreedSince(situation)
@@ -115,8 +117,8 @@ public final class Evidence {
                 .plus(AGREED_FOR);
     }
 
-    private Optional<Closed> serverReportsNotServing(Situation situation) {
-        return processHasEnded() || hangs(member) || (isRunningOrEnded() && reportsNotServing(member))
+    private Optional<Closed> checkServerReport(Situation situation) {
+        return hasProcessExited() || hangs(member) || (isRunningOrExited() && reportsNotServing(member))
                 ? Optional.empty()
                 : Closed.because("member " + member.id() + " may be serving");
     }
@@ -125,18 +127,18 @@ public final class Evidence {
      * A ready member served a moment ago: it may be changing its role or its leader, and be back before its probe
      * fails.
      */
-    private Optional<Closed> probeReportsNotReady(Situation situation) {
-        boolean ready = member.instance().filter(instance -> instance.ready()).isPresent();
-        return processHasEnded() || !ready
+    private Optional<Closed> checkReadinessProbe(Situation situation) {
+        boolean isReady = member.instance().filter(instance -> instance.ready()).isPresent();
+        return hasProcessExited() || !isReady
                 ? Optional.empty()
                 : Closed.because("member " + member.id() + " reports that it is not serving, and its pod is ready");
     }
 
-    private Optional<Closed> othersAgree(Situation situation) {
-        if (processHasEnded()) {
+    private Optional<Closed> checkOtherServers(Situation situation) {
+        if (hasProcessExited()) {
             return Optional.empty();
         }
-        Optional<String> contradiction = contradicted(situation);
+        Optional<String> contradiction = findContradiction(situation);
         if (contradiction.isPresent()) {
             return Closed.because(contradiction.get());
         }
@@ -148,16 +150,18 @@ public final class Evidence {
                 .isPresent()) {
             return Optional.empty();
         }
-        boolean agreed = situation.hasQuorumWithout(member.id())
-                ? agreedFor(situation, AGREED_FOR)
+        boolean hasAgreedLongEnough = situation.hasQuorumWithout(member.id())
+                ? hasAgreedFor(situation, AGREED_FOR)
                 : situation.isPastDeadline(member)
-                        && agreedFor(
+                        && hasAgreedFor(
                                 situation,
                                 ProgressDeadline.of(situation, member).duration());
-        return agreed ? Optional.empty() : Closed.because("member " + member.id() + " may be needed for a quorum");
+        return hasAgreedLongEnough
+                ? Optional.empty()
+                : Closed.because("member " + member.id() + " may be needed for a quorum");
     }
 
-    private boolean agreedFor(Situation situation, Duration time) {
+    private boolean hasAgreedFor(Situation situation, Duration time) {
         return agreedSince(situation)
                 .filter(since -> !situation.now().isBefore(since.plus(time)))
                 .isPresent();
@@ -171,53 +175,59 @@ public final class Evidence {
                 .findFirst();
     }
 
-    private Optional<String> contradicted(Situation situation) {
+    private Optional<String> findContradiction(Situation situation) {
         if (situation.hasQuorumWithout(member.id())) {
-            return countedByLeader(situation).or(() -> hangs(member) ? syncsWithLeader(situation) : Optional.empty());
+            return describeExtraFollower(situation)
+                    .or(() -> hangs(member) ? describeOngoingSync(situation) : Optional.empty());
         }
         return hangs(member)
                 ? Optional.of("no quorum is seen without member " + member.id())
-                : neededByOthers(situation);
+                : describePossibleQuorum(situation);
     }
 
-    /** A server that receives a large snapshot may be too busy to answer. */
-    private Optional<String> syncsWithLeader(Situation situation) {
+    /** A server that is receiving a large snapshot may be too busy to respond. */
+    private Optional<String> describeOngoingSync(Situation situation) {
         Member leader = situation.observed().leader().orElseThrow();
-        long following = others(situation)
+        long learnerCount = otherMembers(situation)
                 .filter(other -> other.serves() && !other.leads())
                 .count();
-        return leader.server().serving().orElseThrow().learners() > following
+        return leader.server().serving().orElseThrow().learners() > learnerCount
                 ? Optional.of("leader " + leader.id() + " is syncing a server, which may be member " + member.id())
                 : Optional.empty();
     }
 
-    /** Whether the leader has more servers in sync than the other members report. It also counts some that still sync. */
-    private Optional<String> countedByLeader(Situation situation) {
+    /**
+     * Reports a contradiction if the leader counts more synced servers than the other members report. The leader's
+     * count also includes some servers that are still syncing.
+     */
+    private Optional<String> describeExtraFollower(Situation situation) {
         Member leader = situation.observed().leader().orElseThrow();
-        Server.Serving leading = leader.server().serving().orElseThrow();
-        long followers = others(situation)
-                .filter(other -> leading.membership().voters().contains(other.id())
+        Server.Serving leaderReport = leader.server().serving().orElseThrow();
+        long followers = otherMembers(situation)
+                .filter(other -> leaderReport.membership().voters().contains(other.id())
                         && other.server().isServingAs(Role.FOLLOWER))
                 .count();
-        long observers = others(situation)
+        long observers = otherMembers(situation)
                 .filter(other -> other.server().isServingAs(Role.OBSERVER))
                 .count();
-        boolean counted = leading.membership().voters().contains(member.id())
-                ? leading.syncedFollowers() > followers
-                : leading.membership().observers().contains(member.id()) && leading.syncedObservers() > observers;
-        return counted
+        boolean isCounted = leaderReport.membership().voters().contains(member.id())
+                ? leaderReport.syncedFollowers() > followers
+                : leaderReport.membership().observers().contains(member.id())
+                        && leaderReport.syncedObservers() > observers;
+        return isCounted
                 ? Optional.of(
                         "leader " + leader.id() + " counts one more server in sync than the other members report, which"
                                 + " may be member " + member.id())
                 : Optional.empty();
     }
 
-    private Optional<String> neededByOthers(Situation situation) {
-        List<Member> unreadable =
-                others(situation).filter(other -> mayServe(situation, other)).toList();
-        return unreadable.isEmpty()
+    private Optional<String> describePossibleQuorum(Situation situation) {
+        List<Member> possiblyServingMembers = otherMembers(situation)
+                .filter(other -> mayServe(situation, other))
+                .toList();
+        return possiblyServingMembers.isEmpty()
                 ? Optional.empty()
-                : Optional.of(unreadable.stream()
+                : Optional.of(possiblyServingMembers.stream()
                                 .map(other -> "member " + other.id() + " "
                                         + (other.serves()
                                                 ? "reports the role "
@@ -232,19 +242,19 @@ public final class Evidence {
         return other.serves() || (situation.counted().contains(other) && other.isUnknown());
     }
 
-    private Stream<Member> others(Situation situation) {
+    private Stream<Member> otherMembers(Situation situation) {
         return situation.observed().members().stream().filter(other -> other.id() != member.id());
     }
 
-    /** A server that answers contradicts the platform, which may be behind. */
-    private boolean processHasEnded() {
+    /** If the server responds, the platform's report may be out of date. */
+    private boolean hasProcessExited() {
         return !member.answers()
                 && member.instance()
                         .filter(instance -> instance.knownNotRunning())
                         .isPresent();
     }
 
-    private boolean isRunningOrEnded() {
+    private boolean isRunningOrExited() {
         return member.instance()
                 .filter(instance -> instance.phase() == Phase.RUNNING || instance.knownNotRunning())
                 .isPresent();

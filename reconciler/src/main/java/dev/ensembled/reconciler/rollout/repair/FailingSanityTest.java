@@ -50,24 +50,24 @@ public final class FailingSanityTest {
 
     /** Returns the decision to report after the test failed. */
     public static Decision decision(
-            Desired desired, Observed observed, FailedSanityTest failed, String reason, Instant now) {
+            Desired desired, Observed observed, FailedSanityTest failedTest, String reason, Instant now) {
         Situation situation = Situation.of(desired, observed, now);
         Instant deadline =
-                Instant.parse(failed.since()).plus(desired.spec().rollout().progressDeadline());
-        String failure = "the sanity test fails through member " + failed.member() + ": " + reason;
+                Instant.parse(failedTest.since()).plus(desired.spec().rollout().progressDeadline());
+        String failure = "the sanity test fails through member " + failedTest.member() + ": " + reason;
         if (now.isBefore(deadline)) {
             return new Decision.Wait(Gate.SANITY_TEST, failure, Optional.of(deadline));
         }
         return new Decision.Stalled(
                 Gate.SANITY_TEST,
-                failure + ". It has failed since " + failed.since() + ". " + advice(situation, failed));
+                failure + ". It has failed since " + failedTest.since() + ". " + buildAdvice(situation, failedTest));
     }
 
-    private static String advice(Situation situation, FailedSanityTest failed) {
-        return suspects(situation, failed)
+    private static String buildAdvice(Situation situation, FailedSanityTest failedTest) {
+        return findSuspects(situation, failedTest)
                 .findFirst()
-                .flatMap(suspect -> closedGate(situation, suspect).map(gate -> describeHeld(suspect, gate)))
-                .orElseGet(() -> revertMayHelp(situation, failed)
+                .flatMap(suspect -> closedGate(situation, suspect).map(gate -> describeBlockedRestart(suspect, gate)))
+                .orElseGet(() -> revertMayHelp(situation, failedTest)
                         ? "No other member is restarted until the test passes. Repair the cause of the error, or push a"
                                 + " fix or a revert; members that were restarted for the last change are then restarted"
                                 + " first"
@@ -75,20 +75,20 @@ public final class FailingSanityTest {
                                 + " on a tested revision are not restarted until it passes");
     }
 
-    private static boolean revertMayHelp(Situation situation, FailedSanityTest failed) {
-        return !clearsEveryRevision(situation, failed)
+    private static boolean revertMayHelp(Situation situation, FailedSanityTest failedTest) {
+        return !isUnrelatedToRevision(situation, failedTest)
                 && situation.counted().stream().anyMatch(situation::revertMayHelp);
     }
 
-    private static String describeHeld(OutdatedMember suspect, Decision gate) {
+    private static String describeBlockedRestart(OutdatedMember suspect, Decision gate) {
         String text = "Member " + suspect.member().id() + " is not at the desired revision, and is restarted first"
                 + " when this gate opens: ";
         return text + gate.closedGate().map(name -> name + ", " + gate.reason()).orElse("");
     }
 
     /** Whether no revision explains the failure: each instance has passed the test, and the leader's revision has passed it as a leader. */
-    private static boolean clearsEveryRevision(Situation situation, FailedSanityTest failed) {
-        return SanityFailures.passedBefore(situation, failed)
+    private static boolean isUnrelatedToRevision(Situation situation, FailedSanityTest failedTest) {
+        return SanityFailures.passedBefore(situation, failedTest)
                 && situation.observed().leader().flatMap(Member::instance).stream()
                         .allMatch(leader -> situation.isTested(leader.revision()));
     }
@@ -98,26 +98,29 @@ public final class FailingSanityTest {
      * spread, except to the member through which the test fails. Other instances may have been created since then, so
      * the fingerprint of the test is not compared.
      */
-    static boolean keepsFromSpreading(Situation situation, Member member) {
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
-        String wanted = situation.observed().target().orElseThrow().id();
-        String lastTested = situation.observed().status().memory().sanityTestedRevision();
-        return failed != null
-                && failed.since() != null
+    static boolean shouldPreventSpread(Situation situation, Member member) {
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
+        String desiredRevision = situation.observed().target().orElseThrow().id();
+        String lastTestedRevision = situation.observed().status().memory().sanityTestedRevision();
+        return failedTest != null
+                && failedTest.since() != null
                 && !SanityFailures.failsThrough(situation, member)
-                && !wanted.equals(lastTested)
+                && !desiredRevision.equals(lastTestedRevision)
                 && situation.counted().stream()
-                        .anyMatch(counted -> isAt(wanted, counted) && SanityFailures.tookPart(counted, failed))
-                && !wasTestedByQuorum(situation, wanted, lastTested);
+                        .anyMatch(other ->
+                                isOnRevision(desiredRevision, other) && SanityFailures.tookPart(other, failedTest))
+                && !wasTestedByQuorum(situation, desiredRevision, lastTestedRevision);
     }
 
     /** Returns the restart of a suspect; empty if there is none, or while a gate is closed for it. */
     static Optional<Decision> restartSuspect(Situation situation) {
         return Optional.ofNullable(situation.observed().status().memory().failedSanityTest())
-                .filter(failed -> situation.fingerprint().hasSameServers(Fingerprint.parse(failed.fingerprint())))
-                .filter(failed ->
-                        !situation.now().isBefore(Instant.parse(failed.since()).plus(SanityFailures.MINIMUM_FAILURE)))
-                .flatMap(failed -> suspects(situation, failed).findFirst())
+                .filter(failedTest ->
+                        situation.fingerprint().hasSameServers(Fingerprint.parse(failedTest.fingerprint())))
+                .filter(failedTest -> !situation
+                        .now()
+                        .isBefore(Instant.parse(failedTest.since()).plus(SanityFailures.MINIMUM_FAILURE)))
+                .flatMap(failedTest -> findSuspects(situation, failedTest).findFirst())
                 .filter(suspect -> closedGate(situation, suspect).isEmpty())
                 .map(suspect -> Upgrade.backup(situation)
                         .orElseGet(() -> Decision.Act.restart(
@@ -135,67 +138,72 @@ public final class FailingSanityTest {
      * Returns the suspects in restart order: first the member through which the test fails, then in the order of the
      * plan.
      */
-    private static Stream<OutdatedMember> suspects(Situation situation, FailedSanityTest failed) {
+    private static Stream<OutdatedMember> findSuspects(Situation situation, FailedSanityTest failedTest) {
         if (!situation.restartsUpdate()) {
             return Stream.empty();
         }
-        String wanted = situation.observed().target().orElseThrow().id();
-        String lastTested = situation.observed().status().memory().sanityTestedRevision();
-        boolean cleared = clearsEveryRevision(situation, failed);
+        String desiredRevision = situation.observed().target().orElseThrow().id();
+        String lastTestedRevision = situation.observed().status().memory().sanityTestedRevision();
+        boolean isRevisionRuledOut = isUnrelatedToRevision(situation, failedTest);
         // This includes members that are being removed, since no member is removed before the test has passed.
         List<OutdatedMember> suspects = Plan.outdated(situation.desired(), situation.observed()).stream()
                 .filter(outdated -> situation.counted().contains(outdated.member()))
                 .filter(outdated -> outdated.member().serves())
-                .filter(outdated -> !outdated.instance().revision().equals(wanted))
-                .filter(outdated -> (!cleared && !outdated.instance().revision().equals(lastTested))
-                        || refusesTheNewPassword(outdated, failed))
+                .filter(outdated -> !outdated.instance().revision().equals(desiredRevision))
+                .filter(outdated ->
+                        (!isRevisionRuledOut && !outdated.instance().revision().equals(lastTestedRevision))
+                                || rejectsNewPassword(outdated, failedTest))
                 .toList();
-        List<OutdatedMember> failing = suspects.stream()
-                .filter(suspect -> Objects.equals(suspect.member().id(), failed.member()))
+        List<OutdatedMember> failingSuspects = suspects.stream()
+                .filter(suspect -> Objects.equals(suspect.member().id(), failedTest.member()))
                 .toList();
         // A non-committing leader makes every test fail, and a member that is restarted could not join it again.
         if (NonCommittingLeader.isSuspected(situation)) {
             return Stream.empty();
         }
-        if (wanted.equals(lastTested) || situation.counted().stream().noneMatch(member -> isAt(wanted, member))) {
-            return Stream.concat(failing.stream(), suspects.stream());
+        if (desiredRevision.equals(lastTestedRevision)
+                || situation.counted().stream().noneMatch(member -> isOnRevision(desiredRevision, member))) {
+            return Stream.concat(failingSuspects.stream(), suspects.stream());
         }
         boolean leaderIsAtTargetRevision = situation
                 .observed()
                 .leader()
-                .filter(leader -> isAt(wanted, leader))
+                .filter(leader -> isOnRevision(desiredRevision, leader))
                 .isPresent();
-        return leaderIsAtTargetRevision && !wasTestedByQuorum(situation, wanted, lastTested)
+        return leaderIsAtTargetRevision && !wasTestedByQuorum(situation, desiredRevision, lastTestedRevision)
                 ? Stream.empty()
-                : failing.stream();
+                : failingSuspects.stream();
     }
 
     /**
      * Whether a member may be rejecting the test only because it has an old ensembled password. If the Secret with the
      * passwords was deleted, a restart is the only remedy.
      */
-    private static boolean refusesTheNewPassword(OutdatedMember outdated, FailedSanityTest failed) {
-        return Boolean.TRUE.equals(failed.refused())
-                && Objects.equals(outdated.member().id(), failed.member())
+    private static boolean rejectsNewPassword(OutdatedMember outdated, FailedSanityTest failedTest) {
+        return Boolean.TRUE.equals(failedTest.refused())
+                && Objects.equals(outdated.member().id(), failedTest.member())
                 && outdated.reasons().contains(RestartReason.CREDENTIALS_CHANGED);
     }
 
     /**
      * The status may lack the last tested revision. But a quorum can reach a revision only by passing the test on it.
      */
-    private static boolean wasTestedByQuorum(Situation situation, String wanted, String lastTested) {
-        return lastTested == null && isQuorumAt(wanted, situation);
+    private static boolean wasTestedByQuorum(Situation situation, String desiredRevision, String lastTestedRevision) {
+        return lastTestedRevision == null && hasQuorumOnRevision(desiredRevision, situation);
     }
 
-    private static boolean isQuorumAt(String revision, Situation situation) {
-        Set<Integer> there = situation.counted().stream()
-                .filter(member -> isAt(revision, member))
+    private static boolean hasQuorumOnRevision(String revision, Situation situation) {
+        Set<Integer> membersOnRevision = situation.counted().stream()
+                .filter(member -> isOnRevision(revision, member))
                 .map(Member::id)
                 .collect(toUnmodifiableSet());
-        return situation.quorum().filter(quorum -> quorum.isFormedBy(there)).isPresent();
+        return situation
+                .quorum()
+                .filter(quorum -> quorum.isFormedBy(membersOnRevision))
+                .isPresent();
     }
 
-    private static boolean isAt(String revision, Member member) {
+    private static boolean isOnRevision(String revision, Member member) {
         return member.instance()
                 .map(Instance::revision)
                 .filter(revision::equals)

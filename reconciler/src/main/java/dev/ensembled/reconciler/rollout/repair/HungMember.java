@@ -19,14 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A member whose server answers neither ensembled nor its probe, on a node that is alive. Nothing else kills such a process, because pods have no
- * liveness probe. It is restarted through the {@linkplain ReplacementGates replacement gates}, whether or not it is outdated.
+ * A member whose server responds to neither ensembled nor its probe, although its node is alive. Nothing else kills
+ * such a process, because pods have no liveness probe. The member is restarted through the {@linkplain ReplacementGates
+ * replacement gates}, whether or not it is outdated.
  *
- * <p>A restart that does not help is not repeated: the next process is {@linkplain Evidence#hangs not hung} until it has been ready.
+ * <p>A restart that does not help is not repeated: the next process {@linkplain Evidence#hangs does not count as hung}
+ * until it has been ready.
  */
 public final class HungMember {
     /** Far longer than a pod takes to terminate. */
-    private static final Duration TERMINATION = Duration.ofSeconds(60);
+    private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(60);
 
     private final Situation situation;
     private final Member member;
@@ -40,12 +42,12 @@ public final class HungMember {
         this.deadline = ProgressDeadline.of(situation, member);
     }
 
-    /** Returns the restart of a hung member; empty if there is none, or a gate holds it. */
+    /** Returns the step that restarts a hung member; empty if no member is hung, or a gate blocks the restart. */
     static Optional<Decision> restart(Situation situation) {
         return situation.counted().stream()
                 .filter(Evidence::hangs)
                 .map(member -> new HungMember(situation, member))
-                .filter(hung -> hung.closedGate(situation).isEmpty())
+                .filter(hungMember -> hungMember.closedGate(situation).isEmpty())
                 .findFirst()
                 .map(HungMember::replace);
     }
@@ -53,13 +55,13 @@ public final class HungMember {
     /** Returns the gate at which the ensemble waits for an unresponsive member; empty for any other member, and for one that may still start in time. */
     static Optional<Closed> describe(Situation situation, Member member) {
         if (isTerminating(situation, member)) {
-            return new HungMember(situation, member).terminating();
+            return new HungMember(situation, member).awaitTermination();
         }
         if (!Evidence.isUnresponsive(member)) {
             return Optional.empty();
         }
-        HungMember hung = new HungMember(situation, member);
-        return Evidence.hangs(member) ? Optional.of(hung.hanging()) : hung.starting();
+        HungMember hungMember = new HungMember(situation, member);
+        return Evidence.hangs(member) ? Optional.of(hungMember.reportHang()) : hungMember.stallIfStartIsOverdue();
     }
 
     /**
@@ -84,8 +86,8 @@ public final class HungMember {
      * The progress deadline has already passed when the restart begins, but the termination must not stall the
      * ensemble.
      */
-    private Optional<Closed> terminating() {
-        Instant end = restartAt().plus(TERMINATION);
+    private Optional<Closed> awaitTermination() {
+        Instant end = restartAt().plus(TERMINATION_TIMEOUT);
         return situation.now().isBefore(end)
                 ? Closed.until(end, "member " + member.id() + " was hung, and is terminating")
                 : Optional.empty();
@@ -97,15 +99,15 @@ public final class HungMember {
                 "member " + member.id() + " is hung, and the other members are a quorum without it");
     }
 
-    private Optional<Decision> closedGate(Situation judged) {
-        return judged.observed().target().isEmpty()
+    private Optional<Decision> closedGate(Situation targetSituation) {
+        return targetSituation.observed().target().isEmpty()
                 ? Optional.of(
                         new Decision.Wait(Gate.REVISION, "the revision of its next pod is unknown", Optional.empty()))
-                : GateCheck.firstClosed(ReplacementGates.of(member), judged);
+                : GateCheck.firstClosed(ReplacementGates.of(member), targetSituation);
     }
 
-    /** ZooKeeper opens its client port before it loads its data, and answers only after that. */
-    private Optional<Closed> starting() {
+    /** ZooKeeper opens its client port before it loads its data, and responds only after loading. */
+    private Optional<Closed> stallIfStartIsOverdue() {
         return deadline.hasPassed()
                 ? Closed.stalledAs(
                         Gate.UNKNOWN_MEMBER,
@@ -115,10 +117,10 @@ public final class HungMember {
                 : Optional.empty();
     }
 
-    private Closed hanging() {
+    private Closed reportHang() {
         String symptoms = "its node is alive, but its server does not answer and fails its readiness probe";
         if (!situation.hasQuorumWithout(member.id())) {
-            return held(
+            return waitOrStall(
                     Gate.MEMBER_HUNG,
                     "appears to be hung: " + symptoms + ". ensembled does not restart it, because no quorum"
                             + " of other members confirms that it does not serve. A restart keeps its data; if its"
@@ -126,38 +128,45 @@ public final class HungMember {
         }
         Optional<String> contradiction = Evidence.contradiction(situation, member);
         if (contradiction.isPresent()) {
-            return held(
+            return waitOrStall(
                     Gate.UNKNOWN_MEMBER,
                     "may be overloaded or syncing: " + symptoms + ". ensembled does not restart it, because "
                             + contradiction.get() + ". Check its log, heap and CPU. To restart it anyway: ");
         }
-        String hung = "is hung: " + symptoms + ", and the leader has dropped it. ";
-        Situation whenDue = Situation.of(situation.desired(), situation.observed(), situation.plan(), restartAt());
-        return closedGate(whenDue.ignoring(Set.of(Gate.REPLACEMENT_EVIDENCE)))
-                .map(gate -> held(
+        String description = "is hung: " + symptoms + ", and the leader has dropped it. ";
+        Situation situationAtRestart =
+                Situation.of(situation.desired(), situation.observed(), situation.plan(), restartAt());
+        return closedGate(situationAtRestart.ignoring(Set.of(Gate.REPLACEMENT_EVIDENCE)))
+                .map(gate -> waitOrStall(
                         Gate.MEMBER_HUNG,
-                        hung + "ensembled does not restart it, because " + gate.reason() + ". To restart it now: "))
-                .orElseGet(() -> scheduled(hung));
+                        description + "ensembled does not restart it, because " + gate.reason()
+                                + ". To restart it now: "))
+                .orElseGet(() -> awaitScheduledRestart(description));
     }
 
-    private Closed scheduled(String hung) {
-        Instant due = restartAt();
-        String advice = "ensembled restarts it at " + due.truncatedTo(ChronoUnit.SECONDS)
+    private Closed awaitScheduledRestart(String description) {
+        Instant restartTime = restartAt();
+        String advice = "ensembled restarts it at " + restartTime.truncatedTo(ChronoUnit.SECONDS)
                 + ". If it keeps hanging, check its heap, disk and CPU. To restart it now: ";
-        return new Closed(reason(hung + advice), Optional.of(due), false, Optional.of(Gate.MEMBER_HUNG));
+        return new Closed(
+                buildReason(description + advice), Optional.of(restartTime), false, Optional.of(Gate.MEMBER_HUNG));
     }
 
     /**
      * Waits until the progress deadline, because the server may recover or the obstacle may clear. Stalls after that.
      */
-    private Closed held(Gate gate, String state) {
-        boolean stalls = deadline.hasPassed();
-        return new Closed(reason(state), Optional.of(deadlineEnd()).filter(end -> !stalls), stalls, Optional.of(gate));
+    private Closed waitOrStall(Gate gate, String state) {
+        boolean shouldStall = deadline.hasPassed();
+        return new Closed(
+                buildReason(state),
+                Optional.of(deadlineEnd()).filter(end -> !shouldStall),
+                shouldStall,
+                Optional.of(gate));
     }
 
     private Instant restartAt() {
-        Instant agreed = Evidence.agreedAt(situation, member);
-        return agreed.isAfter(deadlineEnd()) ? agreed : deadlineEnd();
+        Instant agreementTime = Evidence.agreedAt(situation, member);
+        return agreementTime.isAfter(deadlineEnd()) ? agreementTime : deadlineEnd();
     }
 
     private Instant deadlineEnd() {
@@ -165,7 +174,7 @@ public final class HungMember {
     }
 
     /** The command comes last, so that it can be copied. */
-    private String reason(String state) {
+    private String buildReason(String state) {
         return "member " + member.id() + " " + state + instance.message();
     }
 }

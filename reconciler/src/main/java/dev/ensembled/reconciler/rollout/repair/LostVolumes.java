@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 
 /**
  * A member that cannot reach its volumes, because no node can use them or its node cannot mount them. With {@code
- * spec.storage.replacement: Rolling}, it gets new volumes once its node has been deleted for the progress deadline,
- * provided that the others are a quorum and so have all data. Otherwise a user must give it new volumes. It then
- * rejoins like any {@linkplain DataLoss member with a blank disk}.
+ * spec.storage.replacement: Rolling}, the member gets new volumes once its node has been gone for the progress
+ * deadline, provided that the other members form a quorum and therefore have all the data. Otherwise a user must give
+ * it new volumes. It then rejoins like any {@linkplain DataLoss member with a blank disk}.
  */
 record LostVolumes(Situation situation, Member member, Instance instance) {
     /**
@@ -36,10 +36,10 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     static Optional<LostVolumes> of(Situation situation, Member member) {
         return member.instance()
                 .map(instance -> new LostVolumes(situation, member, instance))
-                .filter(LostVolumes::areOutOfReach);
+                .filter(LostVolumes::areUnreachable);
     }
 
-    private boolean areOutOfReach() {
+    private boolean areUnreachable() {
         return isUnmounted()
                 || (instance.problem() == Problem.UNSCHEDULABLE
                         && (isNodeDeleted()
@@ -51,7 +51,7 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     }
 
     boolean isNodeDeleted() {
-        return node().isPresent();
+        return findLostNode().isPresent();
     }
 
     /** Returns the rebuild of the next member; empty if none is due. */
@@ -63,7 +63,10 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     }
 
     private Optional<Decision> rebuild() {
-        return node().filter(node -> isAutomatic() && !situation.now().isBefore(due(node)) && held().isEmpty())
+        return findLostNode()
+                .filter(node -> isAutomatic()
+                        && !situation.now().isBefore(rebuildTime(node))
+                        && findBlocker().isEmpty())
                 .map(node -> new Decision.Act(
                         new MemberStep.Rebuild(member.id(), instance, node.name(), claims(true), claims(false)),
                         "node " + node.name()
@@ -74,7 +77,7 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
         return situation.observed().volumesOf(member.id()).stream();
     }
 
-    /** A PVC without a volume holds no data, and stays. */
+    /** A PVC without a volume holds no data, so it is kept. */
     List<String> boundClaims() {
         return volumes()
                 .filter(volume -> volume.capacityBytes() > 0)
@@ -82,13 +85,13 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
                 .toList();
     }
 
-    private List<String> claims(boolean lost) {
+    private List<String> claims(boolean isLost) {
         return boundClaims().stream()
-                .filter(claim -> situation.observed().topology().lost().containsKey(claim) == lost)
+                .filter(claim -> situation.observed().topology().lost().containsKey(claim) == isLost)
                 .toList();
     }
 
-    private Optional<LostNode> node() {
+    private Optional<LostNode> findLostNode() {
         return volumes()
                 .map(volume -> situation.observed().topology().lost().get(volume.claim()))
                 .filter(Objects::nonNull)
@@ -99,11 +102,11 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
         return situation.desired().spec().storage().replacement() == Replacement.Rolling;
     }
 
-    private Instant due(LostNode node) {
+    private Instant rebuildTime(LostNode node) {
         return node.since().plus(situation.desired().spec().rollout().progressDeadline());
     }
 
-    private Optional<String> held() {
+    private Optional<String> findBlocker() {
         return situation.membership().isEmpty()
                 ? Optional.of("no member serves")
                 : GateCheck.firstClosed(
@@ -112,37 +115,39 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     }
 
     /** Returns when the member will be rebuilt automatically; empty if it will not be. */
-    Optional<Instant> rebuiltAt() {
-        return node().filter(node -> isAutomatic() && held().isEmpty()).map(this::due);
+    Optional<Instant> scheduledRebuildTime() {
+        return findLostNode()
+                .filter(node -> isAutomatic() && findBlocker().isEmpty())
+                .map(this::rebuildTime);
     }
 
     /** Names the deleted node; empty if no node is known to be deleted. */
     Optional<String> describe() {
-        return node().map(node -> "its volume is on node " + node.name() + ", which no longer exists");
+        return findLostNode().map(node -> "its volume is on node " + node.name() + ", which no longer exists");
     }
 
     /** Returns the advice for the user. */
     Optional<String> advice() {
-        String repair = repair();
+        String repairAdvice = describeRepair();
         if (!situation.hasQuorumWithout(member.id())) {
-            return Optional.of(repair
+            return Optional.of(repairAdvice
                     + StrandedMembers.of(situation)
                             .map(StrandedMembers::advice)
                             .orElse(
                                     "Do not delete its PVCs: the others are not a quorum, so its volume may hold the only"
                                             + " copy of a write. Bring back its volume or the other members" + DOCS));
         } else if (isNodeDeleted() && isAutomatic()) {
-            return held().map(held -> "It is not rebuilt because " + held);
+            return findBlocker().map(blockReason -> "It is not rebuilt because " + blockReason);
         }
         String condition =
                 isNodeDeleted() ? "The" : "If the " + (isUnmounted() ? "volume" : "node") + " is gone for good, the";
-        return Optional.of(repair + condition + " others have all data, so give it new volumes: "
+        return Optional.of(repairAdvice + condition + " others have all data, so give it new volumes: "
                 + VolumeCommands.delete(situation, volumes().map(Volume::claim).toList(), List.of(instance.name()))
                 + (isNodeDeleted() ? ". With spec.storage.replacement: Rolling, ensembled does that itself" : "")
                 + DOCS);
     }
 
-    private String repair() {
+    private String describeRepair() {
         if (isUnmounted()) {
             return "Repair the volume on node " + instance.location().orElse("")
                     + (situation.revertMayHelp(member) ? ", or revert the push that added it. " : ". ");

@@ -32,17 +32,17 @@ public final class MissingPods {
                 .filter(member -> situation.observed().replicas().incomplete().contains(member.id()))
                 .filter(member -> isOverdue(situation, member))
                 .<Decision>map(member ->
-                        new Decision.Act(step(member), "the StatefulSet controller has not reached its ordinal"))
+                        new Decision.Act(buildStep(member), "the StatefulSet controller has not reached its ordinal"))
                 .filter(decision -> Rejection.of(situation, decision).isEmpty())
                 .findFirst();
     }
 
     /** Returns why the API server rejected the step for this member; empty if it did not. */
-    static Optional<String> rejection(Situation situation, Member member) {
-        return Rejection.reasonFor(situation, step(member).key());
+    static Optional<String> findRejection(Situation situation, Member member) {
+        return Rejection.reasonFor(situation, buildStep(member).key());
     }
 
-    private static Step step(Member member) {
+    private static Step buildStep(Member member) {
         return new MemberStep.CreatePod(member.id(), member.instance());
     }
 

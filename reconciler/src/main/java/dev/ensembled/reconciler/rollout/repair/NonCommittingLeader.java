@@ -39,22 +39,22 @@ import java.util.stream.Collectors;
  * just starting, has looked for the leader all that time.
  */
 final class NonCommittingLeader {
-    /** The longest time that a test waits for an answer, measured from the end of the first failed test. */
+    /** The maximum time that a test waits for a response, measured from the end of the first failed test. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     private NonCommittingLeader() {}
 
     /**
-     * Moves the leadership while all members follow this leader; empty if it is not known to commit nothing, or may not
-     * be restarted.
+     * Moves the leadership while all members are following this leader; empty if the leader is not known to be stuck,
+     * or may not be restarted.
      */
     static Optional<Decision> moveLeadership(Situation situation) {
-        return suspect(situation)
-                .or(() -> firstLeader(situation))
-                .filter(leader -> testFails(situation))
-                // While a gate keeps the leader from being restarted, the caller runs the sanity test again: the leader
-                // may recover, and the status keeps the time since which the test has failed. The gate for the users of
-                // clients does not count, because clients cannot write through this leader anyway.
+        return findSuspect(situation)
+                .or(() -> findInitialLeader(situation))
+                .filter(leader -> isTestFailing(situation))
+                // While a gate blocks the leader's restart, the caller reruns the sanity test: the leader may recover,
+                // and the status keeps the time of the first failure. The users gate is ignored, because clients cannot
+                // write through this leader anyway.
                 .filter(leader -> GateCheck.firstClosed(
                                 DisruptionGates.of(leader), situation.ignoring(Set.of(Gate.USERS)))
                         .isEmpty())
@@ -69,15 +69,15 @@ final class NonCommittingLeader {
      * that state.
      */
     static Optional<Decision> testOrReplace(Situation situation) {
-        GateCheck paused = new GateCheck(Gate.REPLACEMENT_PAUSED, DisruptionGates::notPaused);
-        return suspect(situation)
-                .or(() -> firstLeader(situation))
+        GateCheck pauseGate = new GateCheck(Gate.REPLACEMENT_PAUSED, DisruptionGates::notPaused);
+        return findSuspect(situation)
+                .or(() -> findInitialLeader(situation))
                 .filter(leader -> !isOutdated(situation, leader) && hasCommittedNothing(leader))
-                .filter(leader -> otherServerCannotJoin(situation))
-                .filter(leader -> othersCanElect(situation, leader))
+                .filter(leader -> isOtherServerLockedOut(situation))
+                .filter(leader -> canOthersElectLeader(situation, leader))
                 .filter(leader ->
-                        GateCheck.firstClosed(List.of(paused), situation).isEmpty())
-                .map(leader -> testFails(situation) ? replace(leader) : test(leader));
+                        GateCheck.firstClosed(List.of(pauseGate), situation).isEmpty())
+                .map(leader -> isTestFailing(situation) ? replace(leader) : test(leader));
     }
 
     /**
@@ -85,7 +85,7 @@ final class NonCommittingLeader {
      * zxid that committed it, whose upper half is the leader's epoch. A leader that was elected later is not a suspect;
      * otherwise any other cause of a failing test would restart one leader after the other.
      */
-    static Optional<Member> suspect(Situation situation) {
+    static Optional<Member> findSuspect(Situation situation) {
         return situation
                 .observed()
                 .leader()
@@ -102,7 +102,7 @@ final class NonCommittingLeader {
      * Returns the first leader of a new or restored ensemble, if no write has succeeded. Giving the membership its
      * first version is also a reconfiguration, and this leader has no data that the others lack.
      */
-    private static Optional<Member> firstLeader(Situation situation) {
+    private static Optional<Member> findInitialLeader(Situation situation) {
         return situation
                 .observed()
                 .leader()
@@ -114,9 +114,9 @@ final class NonCommittingLeader {
                         .isPresent());
     }
 
-    /** Whether nothing shows that the leader commits: neither a test that passed, nor its own zxid. */
+    /** Whether there is no evidence that the leader commits, either from a passed test or from its own zxid. */
     static boolean isSuspected(Situation situation) {
-        return suspect(situation)
+        return findSuspect(situation)
                 .filter(NonCommittingLeader::hasCommittedNothing)
                 .isPresent();
     }
@@ -129,15 +129,17 @@ final class NonCommittingLeader {
         return zxid & 0xffffffffL;
     }
 
-    private static boolean testFails(Situation situation) {
-        RolloutStatus reported = situation.observed().status().rollout();
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
-        boolean refused = failed != null && Boolean.TRUE.equals(failed.refused());
-        return reported != null
-                && !refused
-                && Gate.SANITY_TEST.toString().equals(reported.gate())
-                && reported.since() != null
-                && !situation.now().isBefore(Instant.parse(reported.since()).plus(COMMIT_TIMEOUT));
+    private static boolean isTestFailing(Situation situation) {
+        RolloutStatus rolloutStatus = situation.observed().status().rollout();
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
+        boolean wasRejected = failedTest != null && Boolean.TRUE.equals(failedTest.refused());
+        return rolloutStatus != null
+                && !wasRejected
+                && Gate.SANITY_TEST.toString().equals(rolloutStatus.gate())
+                && rolloutStatus.since() != null
+                && !situation
+                        .now()
+                        .isBefore(Instant.parse(rolloutStatus.since()).plus(COMMIT_TIMEOUT));
     }
 
     private static boolean isOutdated(Situation situation, Member leader) {
@@ -155,7 +157,7 @@ final class NonCommittingLeader {
     }
 
     /** Includes servers that are no longer members, because they still use up the PDB while they are down. */
-    private static boolean otherServerCannotJoin(Situation situation) {
+    private static boolean isOtherServerLockedOut(Situation situation) {
         return situation.observed().members().stream()
                 .filter(member -> member.server().isNotServing())
                 .flatMap(member -> member.instance().stream())
@@ -163,19 +165,22 @@ final class NonCommittingLeader {
                         && !situation.now().isBefore(instance.since().plus(COMMIT_TIMEOUT)));
     }
 
-    private static boolean othersCanElect(Situation situation, Member leader) {
-        Set<Integer> others = situation.counted().stream()
-                .filter(member -> member.id() != leader.id() && hasItsData(member))
+    private static boolean canOthersElectLeader(Situation situation, Member leader) {
+        Set<Integer> otherMembers = situation.counted().stream()
+                .filter(member -> member.id() != leader.id() && hasData(member))
                 .map(Member::id)
                 .collect(Collectors.toUnmodifiableSet());
-        return situation.quorum().filter(quorum -> quorum.isFormedBy(others)).isPresent();
+        return situation
+                .quorum()
+                .filter(quorum -> quorum.isFormedBy(otherMembers))
+                .isPresent();
     }
 
     /**
-     * Whether the member's server runs and answers. A server that lost its data does not get that far, and is not a
-     * member until it has synced as a learner.
+     * Whether the member's server is running and responding. A server that lost its data does not get that far, and is
+     * not a member until it has synced as a learner.
      */
-    private static boolean hasItsData(Member member) {
+    private static boolean hasData(Member member) {
         return member.answers()
                 && member.instance()
                         .filter(instance -> instance.phase() == Instance.Phase.RUNNING)

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what brings an ensemble back to full strength, and shows that it is. It works with the released pod template, so no change that
- * waits or is rejected holds it up (docs/invariants.md, rule 13).
+ * Decides the steps that return an ensemble to full health and verify the result. Repairs use the released pod
+ * template, so a pending or rejected change never delays them (docs/invariants.md, rule 13).
  *
  * <ol>
  *   <li>Give the PDB the {@linkplain ToleratedDisruptions value that the membership tolerates}.
@@ -45,10 +45,10 @@ import java.util.Optional;
  * </ol>
  */
 public final class Repair {
-    private static final List<Rule> OBJECTS =
+    private static final List<Rule> OBJECT_RULES =
             List.of(ToleratedDisruptions::adjustBudget, Repair::restoreObjects, Release::withdraw);
 
-    private static final List<Rule> MEMBERS = List.of(
+    private static final List<Rule> MEMBER_RULES = List.of(
             SanityTesting::testReconfiguration,
             LostVolumes::next,
             StartPermits::next,
@@ -63,11 +63,11 @@ public final class Repair {
 
     private Repair() {}
 
-    /** Returns the next step, or the gate that holds it; empty if the ensemble is at full strength. */
+    /** Returns the next repair step, or the gate that blocks it; empty if the ensemble is fully healthy. */
     public static Optional<Decision> next(Situation situation) {
-        return Rejection.skipping(situation, OBJECTS)
+        return Rejection.skipping(situation, OBJECT_RULES)
                 .or(() -> awaitObjects(situation))
-                .or(() -> members(situation))
+                .or(() -> repairMembers(situation))
                 // A leader that rejects the join may accept it after the restarts of a change.
                 .or(() -> Rejection.skipping(situation, List.of(Reconfiguration::join)));
     }
@@ -75,12 +75,13 @@ public final class Repair {
     /**
      * A rejected step gives way to a later step. If only a closed gate follows, the rejection is reported as its cause.
      */
-    private static Optional<Decision> members(Situation situation) {
-        Optional<Decision> first =
-                MEMBERS.stream().flatMap(rule -> rule.apply(situation).stream()).findFirst();
-        return first.map(decision -> Rejection.of(situation, decision)
-                .map(gate -> Rejection.skipping(situation, MEMBERS)
-                        .filter(other -> other.act().isPresent())
+    private static Optional<Decision> repairMembers(Situation situation) {
+        Optional<Decision> firstDecision = MEMBER_RULES.stream()
+                .flatMap(rule -> rule.apply(situation).stream())
+                .findFirst();
+        return firstDecision.map(decision -> Rejection.of(situation, decision)
+                .map(gate -> Rejection.skipping(situation, MEMBER_RULES)
+                        .filter(alternative -> alternative.act().isPresent())
                         .orElse(gate))
                 .orElse(decision));
     }
@@ -95,12 +96,12 @@ public final class Repair {
         boolean mayWriteWorkload = situation.refusal().isEmpty()
                 || observed.revisions().unreleased().isPresent()
                 || !observed.replicas().equals(Replicas.NONE);
-        List<ObjectState> damaged = situation.plan().objects().stream()
+        List<ObjectState> damagedObjects = situation.plan().objects().stream()
                 .filter(object -> object.isWorkload()
                         ? mayWriteWorkload && (lacksReplicas || object.state() == State.DRIFTED)
                         : isNeeded(situation, object))
                 .toList();
-        return situation.applying(damaged, false, "the servers need these objects");
+        return situation.applying(damagedObjects, false, "the servers need these objects");
     }
 
     /**
@@ -130,11 +131,11 @@ public final class Repair {
         boolean isStuck = observed.objects().stream()
                 .anyMatch(object ->
                         object.isWorkload() && (object.isPending() || object.state() == State.DRIFT_CONFLICT));
-        boolean areOurs = !observed.instances().isEmpty()
+        boolean ownsAllInstances = !observed.instances().isEmpty()
                 && observed.members().stream()
                         .flatMap(member -> member.instance().stream())
                         .noneMatch(instance -> instance.aspects().isEmpty());
-        return observed.target().isPresent() || (isStuck && areOurs)
+        return observed.target().isPresent() || (isStuck && ownsAllInstances)
                 ? Optional.empty()
                 : Optional.of(Change.awaitTarget(situation));
     }

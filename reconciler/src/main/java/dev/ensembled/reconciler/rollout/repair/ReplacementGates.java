@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  */
 final class ReplacementGates {
     /** The gates whose reason is added to the report of an unavailable member. */
-    private static final Set<Gate> EXPLAINED =
+    private static final Set<Gate> REPORTED_GATES =
             EnumSet.of(Gate.REPLACEMENT_BLIND, Gate.REPLACEMENT_QUORUM, Gate.REPLACEMENT_SANITY_TEST);
 
     private final Member member;
@@ -52,26 +52,27 @@ final class ReplacementGates {
                 .filter(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated))
                 .findFirst()
                 .flatMap(outdated -> GateCheck.firstClosed(of(member), situation))
-                .filter(held -> held.closedGate().filter(EXPLAINED::contains).isPresent())
+                .filter(decision ->
+                        decision.closedGate().filter(REPORTED_GATES::contains).isPresent())
                 .map(Decision::reason);
     }
 
     static List<GateCheck> of(Member member) {
         ReplacementGates gates = new ReplacementGates(member);
-        List<GateCheck> all = new ArrayList<>(Evidence.gates(member));
-        all.add(new GateCheck(Gate.REPLACEMENT_PAUSED, gates::notPaused));
-        all.add(new GateCheck(Gate.REPLACEMENT_BLIND, gates::othersAreKnown));
-        all.add(new GateCheck(Gate.REPLACEMENT_QUORUM, gates::othersAreQuorum));
-        all.add(new GateCheck(Gate.REPLACEMENT_SANITY_TEST, gates::nextRevisionIsTrusted));
-        return List.copyOf(all);
+        List<GateCheck> checks = new ArrayList<>(Evidence.gates(member));
+        checks.add(new GateCheck(Gate.REPLACEMENT_PAUSED, gates::checkNotPaused));
+        checks.add(new GateCheck(Gate.REPLACEMENT_BLIND, gates::checkOthersReadable));
+        checks.add(new GateCheck(Gate.REPLACEMENT_QUORUM, gates::checkRemainingQuorum));
+        checks.add(new GateCheck(Gate.REPLACEMENT_SANITY_TEST, gates::checkNextRevision));
+        return List.copyOf(checks);
     }
 
     /**
-     * While the rollout is paused, a server that crashes for a moment must not come back at the desired revision through
-     * a replacement.
+     * While the rollout is paused, a server that crashes briefly must not be replaced, because it would come back at
+     * the desired revision.
      */
-    private Optional<Closed> notPaused(Situation situation) {
-        return neverStarted() ? Optional.empty() : situation.pause().flatMap(Closed::because);
+    private Optional<Closed> checkNotPaused(Situation situation) {
+        return hasNeverStarted() ? Optional.empty() : situation.pause().flatMap(Closed::because);
     }
 
     /**
@@ -79,8 +80,8 @@ final class ReplacementGates {
      * started or has missed its deadline. Such an instance cannot help a quorum of unreadable members either, for
      * example those on a lost node.
      */
-    private Optional<Closed> othersAreKnown(Situation situation) {
-        if (neverStarted() || situation.isPastDeadline(member)) {
+    private Optional<Closed> checkOthersReadable(Situation situation) {
+        if (hasNeverStarted() || situation.isPastDeadline(member)) {
             return Optional.empty();
         }
         return situation.counted().stream()
@@ -89,20 +90,24 @@ final class ReplacementGates {
                 .flatMap(other -> Closed.because("member " + other.id() + " cannot be read"));
     }
 
-    private Optional<Closed> othersAreQuorum(Situation situation) {
-        if (hasTheOnlyData(situation)) {
+    private Optional<Closed> checkRemainingQuorum(Situation situation) {
+        if (hasOnlyCopyOfData(situation)) {
             return Closed.stalled("the PVC of member " + member.id()
                     + " was deleted, so that its data is deleted when its pod ends, and the other members are not a quorum. Set the"
                     + " reclaim policy of its volume to Retain and back up the data before you delete the pod");
         }
-        boolean alone = situation.counted().size() == 1;
-        boolean spare = situation.hasQuorumWithout(member.id()) && othersAreHealthy(situation);
-        return neverStarted() || alone || spare || situation.isPastDeadline(member) || instance.wouldFailAgain()
+        boolean isOnlyMember = situation.counted().size() == 1;
+        boolean isRedundant = situation.hasQuorumWithout(member.id()) && areOthersHealthy(situation);
+        return hasNeverStarted()
+                        || isOnlyMember
+                        || isRedundant
+                        || situation.isPastDeadline(member)
+                        || instance.wouldFailAgain()
                 ? Optional.empty()
                 : Closed.because("member " + member.id() + " may be needed for a quorum");
     }
 
-    private boolean hasTheOnlyData(Situation situation) {
+    private boolean hasOnlyCopyOfData(Situation situation) {
         return situation.isBootstrapped()
                 && !member.lostItsData()
                 && !situation.hasQuorumWithout(member.id())
@@ -110,12 +115,13 @@ final class ReplacementGates {
                         .anyMatch(volume -> volume.member() == member.id() && volume.origin() == Origin.DELETED);
     }
 
-    /** If two members are unavailable, either may soon be back, and it is not known which. */
-    private boolean othersAreHealthy(Situation situation) {
+    /** If two members are unavailable, either one may recover soon, and there is no way to tell which. */
+    private boolean areOthersHealthy(Situation situation) {
         return situation.counted().stream()
                 .filter(other -> other.id() != member.id())
-                .filter(other ->
-                        other.instance().filter(i -> i.phase() == Phase.PENDING).isEmpty())
+                .filter(other -> other.instance()
+                        .filter(otherInstance -> otherInstance.phase() == Phase.PENDING)
+                        .isEmpty())
                 .allMatch(Member::isHealthy);
     }
 
@@ -124,9 +130,9 @@ final class ReplacementGates {
      * restart, the rollout would try the revision again. Any other hung server that returns on its own revision spreads
      * nothing.
      */
-    private Optional<Closed> nextRevisionIsTrusted(Situation situation) {
+    private Optional<Closed> checkNextRevision(Situation situation) {
         if (!Evidence.hangs(member)) {
-            return targetRevisionIsTrusted(situation);
+            return checkTargetRevision(situation);
         }
         if (Release.isFailingCanary(situation, member)) {
             return Closed.because("it runs a new revision on which no member works, and which may be the cause;"
@@ -134,7 +140,7 @@ final class ReplacementGates {
         }
         return instance.revision().equals(targetRevision(situation))
                 ? Optional.empty()
-                : targetRevisionIsTrusted(situation);
+                : checkTargetRevision(situation);
     }
 
     /**
@@ -149,38 +155,38 @@ final class ReplacementGates {
      *     more of them would not help.
      * </ul>
      */
-    private Optional<Closed> targetRevisionIsTrusted(Situation situation) {
-        if (neverStarted()) {
+    private Optional<Closed> checkTargetRevision(Situation situation) {
+        if (hasNeverStarted()) {
             return Optional.empty();
         }
-        List<Member> others = atTargetRevision(situation);
-        if (targetRevision(situation).equals(lastTested(situation))) {
-            return others.stream()
+        List<Member> otherMembers = membersOnTargetRevision(situation);
+        if (targetRevision(situation).equals(lastTestedRevision(situation))) {
+            return otherMembers.stream()
                     .filter(ReplacementGates::cannotStart)
                     .findFirst()
-                    .flatMap(ReplacementGates::notBack);
+                    .flatMap(ReplacementGates::waitForMember);
         }
         if (situation.hasQuorumWithout(member.id())) {
-            return others.stream()
+            return otherMembers.stream()
                     .filter(other -> !other.isHealthy())
                     .findFirst()
-                    .flatMap(ReplacementGates::notBack)
-                    .or(() -> others.stream()
+                    .flatMap(ReplacementGates::waitForMember)
+                    .or(() -> otherMembers.stream()
                             .filter(other -> isUntested(situation, other))
                             .findFirst()
                             .flatMap(other -> Closed.because("the sanity test has not passed through member "
                                     + other.id() + ", which is of the desired revision")));
         }
-        Set<Integer> running = others.stream()
-                .filter(other -> !notRunning(other))
+        Set<Integer> runningMembers = otherMembers.stream()
+                .filter(other -> !isNotRunning(other))
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        return Quorum.of(situation.members()).isFormedBy(running)
+        return Quorum.of(situation.members()).isFormedBy(runningMembers)
                 ? Closed.because("a quorum runs at the desired revision, and does not serve")
-                : others.stream()
-                        .filter(ReplacementGates::notRunning)
+                : otherMembers.stream()
+                        .filter(ReplacementGates::isNotRunning)
                         .findFirst()
-                        .flatMap(ReplacementGates::notBack);
+                        .flatMap(ReplacementGates::waitForMember);
     }
 
     /**
@@ -189,21 +195,24 @@ final class ReplacementGates {
      */
     private boolean isUntested(Situation situation, Member other) {
         boolean mayFail = SanityFailures.failsThrough(situation, other)
-                || (lastTested(situation) != null && instance.phase() == Phase.RUNNING && !instance.wouldFailAgain());
+                || (lastTestedRevision(situation) != null
+                        && instance.phase() == Phase.RUNNING
+                        && !instance.wouldFailAgain());
         return SanityFailures.keptFailing(situation, other, instance) || (mayFail && !situation.isPastDeadline(member));
     }
 
     /**
      * Returns the other members that run the desired revision or will: a missing or terminating pod is recreated on it.
      */
-    private List<Member> atTargetRevision(Situation situation) {
-        String wanted = targetRevision(situation);
+    private List<Member> membersOnTargetRevision(Situation situation) {
+        String desiredRevision = targetRevision(situation);
         return situation.counted().stream()
                 .filter(other -> other.id() != member.id())
                 // A member without data does not start at any revision.
                 .filter(other -> !other.lostItsData())
                 .filter(other -> other.instance()
-                        .map(i -> i.revision().equals(wanted) || i.phase() == Phase.TERMINATING)
+                        .map(otherInstance -> otherInstance.revision().equals(desiredRevision)
+                                || otherInstance.phase() == Phase.TERMINATING)
                         .orElse(true))
                 .toList();
     }
@@ -213,11 +222,11 @@ final class ReplacementGates {
     }
 
     /** The last revision at which the whole ensemble passed the sanity test; null if there is none. */
-    private static String lastTested(Situation situation) {
+    private static String lastTestedRevision(Situation situation) {
         return situation.observed().status().memory().sanityTestedRevision();
     }
 
-    private static Optional<Closed> notBack(Member other) {
+    private static Optional<Closed> waitForMember(Member other) {
         return Closed.because("member " + other.id() + " is not back at the desired revision");
     }
 
@@ -227,18 +236,18 @@ final class ReplacementGates {
      */
     private static boolean cannotStart(Member other) {
         return other.instance()
-                .filter(pending -> pending.phase() == Phase.PENDING)
-                .filter(pending -> !EnumSet.of(Problem.UNSCHEDULABLE, Problem.VOLUME, Problem.DATA_VOLUME)
-                        .contains(pending.problem()))
+                .filter(candidate -> candidate.phase() == Phase.PENDING)
+                .filter(candidate -> !EnumSet.of(Problem.UNSCHEDULABLE, Problem.VOLUME, Problem.DATA_VOLUME)
+                        .contains(candidate.problem()))
                 .isPresent();
     }
 
-    private boolean neverStarted() {
+    private boolean hasNeverStarted() {
         return instance.phase() == Phase.PENDING;
     }
 
     /** A crash-looping process runs between its crashes, but nothing listens on its port. */
-    private static boolean notRunning(Member other) {
+    private static boolean isNotRunning(Member other) {
         return other.server().isDown()
                 || other.instance().map(Instance::knownNotRunning).orElse(true);
     }

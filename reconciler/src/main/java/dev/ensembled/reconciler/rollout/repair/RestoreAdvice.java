@@ -22,34 +22,36 @@ import java.util.function.Function;
  */
 record RestoreAdvice(Situation situation, Set<Integer> survivors) {
     /** The status is not written for each new zxid, so a member may be ahead of its recorded zxid. */
-    String fromSurvivor() {
-        // Only a server that runs has shown that it has data: one that is still starting may find a blank disk too.
-        List<Integer> newestFirst = situation.observed().members().stream()
+    String describeSurvivorRecovery() {
+        // Only a running server has shown that it has data. A server that is still starting may also find a blank disk.
+        List<Integer> candidates = situation.observed().members().stream()
                 .filter(member ->
                         survivors.contains(member.id()) && member.server().isNotServing())
                 .map(Member::id)
                 .sorted(Comparator.comparingLong(this::lastZxid).reversed())
                 .toList();
-        if (newestFirst.isEmpty()) {
+        if (candidates.isEmpty()) {
             return "";
         }
         return ". Or recover from a surviving member ("
-                + newestFirst.stream().map(this::describe).collect(joining(", ")) + ") with "
-                + command("--from-member " + newestFirst.get(0))
+                + candidates.stream().map(this::describe).collect(joining(", ")) + ") with "
+                + command("--from-member " + candidates.get(0))
                 + "; a survivor may lack the last acknowledged writes";
     }
 
     /** Names the newest backup, with the command that restores it. */
-    String fromBackup(Function<Backup, String> command) {
+    String describeBackupRestore(Function<Backup, String> command) {
         return Optional.ofNullable(situation.observed().status().backup())
                 .flatMap(BackupStatus::newest)
-                .map(newest -> ". Otherwise, the ensemble can begin again with its backup of "
-                        + newest.time()
-                        + (newest.zxid() == null ? "" : " at zxid 0x" + Long.toHexString(Zxid.parse(newest.zxid())))
-                        + (newest.znodes() == null ? "" : ", which has " + newest.znodes() + " znodes")
+                .map(newestBackup -> ". Otherwise, the ensemble can begin again with its backup of "
+                        + newestBackup.time()
+                        + (newestBackup.zxid() == null
+                                ? ""
+                                : " at zxid 0x" + Long.toHexString(Zxid.parse(newestBackup.zxid())))
+                        + (newestBackup.znodes() == null ? "" : ", which has " + newestBackup.znodes() + " znodes")
                         + "; what was written after that time is lost"
                         + (survivors.isEmpty() ? "" : ", also the newer writes that a survivor still has") + ": "
-                        + command.apply(newest))
+                        + command.apply(newestBackup))
                 .orElse("");
     }
 
@@ -66,7 +68,7 @@ record RestoreAdvice(Situation situation, Set<Integer> survivors) {
 
     private long lastZxid(int member) {
         return situation.observed().status().members().stream()
-                .filter(reported -> reported.id() == member)
+                .filter(status -> status.id() == member)
                 .mapToLong(MemberStatus::zxidOrZero)
                 .findFirst()
                 .orElse(0);

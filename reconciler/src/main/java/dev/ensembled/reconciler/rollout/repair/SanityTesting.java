@@ -35,13 +35,14 @@ public final class SanityTesting {
      * that commits nothing.
      */
     static Optional<Decision> testReconfiguration(Situation situation) {
-        List<Member> unavailable = situation.counted().stream()
+        List<Member> unavailableMembers = situation.counted().stream()
                 .filter(member -> !member.isHealthy())
                 .toList();
-        boolean onlyJoining = !unavailable.isEmpty()
-                && unavailable.stream().noneMatch(member -> situation.members().has(member.id()));
-        return onlyJoining && HealthGates.allOpenExceptMemberDown(situation)
-                ? NonCommittingLeader.suspect(situation).map(leader -> NonCommittingLeader.moveLeadership(situation)
+        boolean onlyJoinersAreUnavailable = !unavailableMembers.isEmpty()
+                && unavailableMembers.stream()
+                        .noneMatch(member -> situation.members().has(member.id()));
+        return onlyJoinersAreUnavailable && HealthGates.areOpenExceptMemberDown(situation)
+                ? NonCommittingLeader.findSuspect(situation).map(leader -> NonCommittingLeader.moveLeadership(situation)
                         .or(() -> NonCommittingLeader.testOrReplace(situation))
                         .orElseGet(() -> NonCommittingLeader.test(leader)))
                 : Optional.empty();
@@ -54,23 +55,23 @@ public final class SanityTesting {
             return new Decision.Wait(Gate.SANITY_TEST, "no member that serves has a client address", Optional.empty());
         }
         // Write through the newest instance, so that a member that just came back has to process the write.
-        members.sort(Comparator.comparing(SanityTesting::created).reversed());
+        members.sort(Comparator.comparing(SanityTesting::creationTime).reversed());
         int writer = members.get(0).id();
         int reader = members.get(members.size() > 1 ? 1 : 0).id();
         return new Decision.Act(
                 new DataStep.RunSanityTest(
                         writer, reader, situation.fingerprint().toString()),
-                untested(situation) + " must pass a sanity test");
+                describeTestSubject(situation) + " must pass a sanity test");
     }
 
-    private static String untested(Situation situation) {
+    private static String describeTestSubject(Situation situation) {
         if (situation.proof().hasSameServers(situation.fingerprint())) {
             return "this leader";
         }
         return situation.reconfiguredSinceSanityTest() ? "this membership" : "these instances";
     }
 
-    private static Instant created(Member member) {
+    private static Instant creationTime(Member member) {
         return member.instance().map(Instance::created).orElse(Instant.MIN);
     }
 }

@@ -9,18 +9,18 @@ import java.util.Map;
 
 /** Describes a resource that a server lacks, and names the field that raises its limit. */
 final class Shortage {
-    /** ZooKeeper's own default, for one client address. */
+    /** ZooKeeper's default connection limit per client address. */
     private static final String DEFAULT_CONNECTIONS_PER_ADDRESS = "60";
 
     private Shortage() {}
 
-    /** Describes a shortage of memory: the heap, or the limit of the container. */
-    static String of(Situation situation, Member member) {
+    /** Describes a memory shortage, either in the heap or at the container's limit. */
+    static String describeMemory(Situation situation, Member member) {
         EnsembleSpec spec = situation.desired().spec();
-        boolean killed = member.instance()
+        boolean wasOomKilled = member.instance()
                 .filter(instance -> instance.problem() == Problem.MEMORY_LIMIT)
                 .isPresent();
-        return killed
+        return wasOomKilled
                 ? "Its container used more memory than its limit. The JVM needs more than its heap ("
                         + spec.jvm().heap() + "): raise resources.limits.memory of the container zookeeper in"
                         + " spec.podTemplate, or remove resources there, so that the limit follows spec.jvm.heap"
@@ -28,10 +28,10 @@ final class Shortage {
     }
 
     /**
-     * Describes a shortage of connections. The four-letter words that read a server's state count like connections of
-     * any client.
+     * Describes a connection shortage. The four-letter words that read a server's state count toward the limit like any
+     * client connection.
      */
-    static String ofConnections(Situation situation) {
+    static String describeConnections(Situation situation) {
         Map<String, String> config = situation.desired().spec().config();
         String limit = config.getOrDefault("maxClientCnxns", DEFAULT_CONNECTIONS_PER_ADDRESS);
         return ". A connection limit is probably used up: maxClientCnxns (" + limit

@@ -26,11 +26,11 @@ import java.util.TreeSet;
  */
 public final class StrandedMembers {
     private final Situation situation;
-    private final List<LostVolumes> stranded;
+    private final List<LostVolumes> strandedMembers;
 
-    private StrandedMembers(Situation situation, List<LostVolumes> stranded) {
+    private StrandedMembers(Situation situation, List<LostVolumes> strandedMembers) {
         this.situation = situation;
-        this.stranded = stranded;
+        this.strandedMembers = strandedMembers;
     }
 
     /** Returns the stranded members; empty if there are none, or the others can form a quorum. */
@@ -38,64 +38,72 @@ public final class StrandedMembers {
         if (!situation.isBootstrapped() || !situation.serving().isEmpty()) {
             return Optional.empty();
         }
-        List<LostVolumes> stranded = situation.observed().members().stream()
+        List<LostVolumes> strandedMembers = situation.observed().members().stream()
                 .flatMap(member -> LostVolumes.of(situation, member).stream())
-                .filter(lost -> !lost.boundClaims().isEmpty())
+                .filter(lostVolumes -> !lostVolumes.boundClaims().isEmpty())
                 .toList();
-        return Optional.of(new StrandedMembers(situation, stranded))
-                .filter(found ->
-                        !stranded.isEmpty() && !Quorum.of(situation.members()).isFormedBy(found.survivors()));
+        return Optional.of(new StrandedMembers(situation, strandedMembers))
+                .filter(candidate -> !strandedMembers.isEmpty()
+                        && !Quorum.of(situation.members()).isFormedBy(candidate.survivors()));
     }
 
     /** Whether a restore would have to give this member new PVCs. */
     public static boolean include(Situation situation, Member member) {
         return LostVolumes.of(situation, member).isPresent()
-                && of(situation).filter(found -> found.has(member.id())).isPresent();
+                && of(situation).filter(candidate -> candidate.has(member.id())).isPresent();
     }
 
     /**
-     * Stalls the ensemble if their nodes are deleted, or a restore waits for them. A node that still exists may be back in a moment, so until then
-     * the members are only down.
+     * Stalls the ensemble if the members' nodes were deleted, or a restore is waiting for these members. A node that
+     * still exists may come back soon, so its member only counts as down.
      */
     Optional<Decision> stall() {
         if (Restoration.asked(situation).isPresent()) {
             return Optional.of(new Decision.Stalled(
                     Gate.DATA_LOST,
-                    describe() + ". The restore waits until " + names()
-                            + " new PVCs. This retains the old volumes, and the restore then continues: " + release()));
+                    describe() + ". The restore waits until " + describeSubject()
+                            + " new PVCs. This retains the old volumes, and the restore then continues: "
+                            + releaseCommand()));
         }
-        return stranded.stream().allMatch(LostVolumes::isNodeDeleted)
+        return strandedMembers.stream().allMatch(LostVolumes::isNodeDeleted)
                 ? Optional.of(new Decision.Stalled(Gate.DATA_LOST, describe() + ". " + advice()))
                 : Optional.empty();
     }
 
     String advice() {
-        RestoreAdvice restore = new RestoreAdvice(situation, survivors());
+        RestoreAdvice restoreAdvice = new RestoreAdvice(situation, survivors());
         return "Bring back the volumes if you can, and do not delete their PVCs: they may hold the only copy of a write"
                 + " (docs/nodes.md#recover-without-a-quorum)"
-                + restore.fromSurvivor()
-                + restore.fromBackup(backup -> restore.command("--backup " + RestoreSpec.LATEST));
+                + restoreAdvice.describeSurvivorRecovery()
+                + restoreAdvice.describeBackupRestore(
+                        backup -> restoreAdvice.command("--backup " + RestoreSpec.LATEST));
     }
 
     private String describe() {
         Set<Integer> voters = situation.members().voters();
-        return stranded.stream()
-                        .map(lost -> "member " + lost.member().id() + " cannot start: "
-                                + lost.describe().orElseGet(() -> UnavailableMember.describe(lost.instance())))
+        return strandedMembers.stream()
+                        .map(lostVolumes -> "member " + lostVolumes.member().id() + " cannot start: "
+                                + lostVolumes
+                                        .describe()
+                                        .orElseGet(() -> UnavailableMember.describe(lostVolumes.instance())))
                         .collect(joining("; "))
                 + ". " + survivors().stream().filter(voters::contains).count() + " of " + voters.size()
                 + " voters can reach their data, which is not a quorum";
     }
 
-    private String names() {
-        return stranded.size() == 1 ? "that member has" : "these members have";
+    private String describeSubject() {
+        return strandedMembers.size() == 1 ? "that member has" : "these members have";
     }
 
-    private String release() {
+    private String releaseCommand() {
         return VolumeCommands.retainAndDelete(
                 situation,
-                stranded.stream().flatMap(lost -> lost.boundClaims().stream()).toList(),
-                stranded.stream().map(lost -> lost.instance().name()).toList());
+                strandedMembers.stream()
+                        .flatMap(lostVolumes -> lostVolumes.boundClaims().stream())
+                        .toList(),
+                strandedMembers.stream()
+                        .map(lostVolumes -> lostVolumes.instance().name())
+                        .toList());
     }
 
     private Set<Integer> survivors() {
@@ -113,6 +121,7 @@ public final class StrandedMembers {
     }
 
     private boolean has(int member) {
-        return stranded.stream().anyMatch(lost -> lost.member().id() == member);
+        return strandedMembers.stream()
+                .anyMatch(lostVolumes -> lostVolumes.member().id() == member);
     }
 }

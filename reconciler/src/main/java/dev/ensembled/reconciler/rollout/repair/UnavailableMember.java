@@ -19,23 +19,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Explains why a member is not back, how long the rollout waits for it, and at which gate the ensemble then stalls. All
- * of this is derived from the observation, so it survives a daemon restart.
+ * Explains why a member is unavailable, how long the rollout waits for it, and at which gate the ensemble then stalls.
+ * All of this is derived from the observation, so it survives a daemon restart.
  */
 final class UnavailableMember {
-    /** About the interval at which members that move data are observed. */
+    /** Roughly the interval at which members that are transferring data are observed. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * A start is late after this time or the progress deadline, whichever is shorter. Its obstacle is then reported.
      */
-    private static final Duration USUAL_START = Duration.ofSeconds(60);
+    private static final Duration NORMAL_START_TIME = Duration.ofSeconds(60);
 
     /** A server also closes its connections for a moment whenever it loses its leader. */
-    private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
+    private static final Duration ELECTION_GRACE_PERIOD = Duration.ofSeconds(5);
 
     /** The gates whose cause a new revision may fix. */
-    private static final Set<Gate> FIXED_BY_A_PUSH = Set.of(Gate.MEMBER_MAX_BUFFER, Gate.MEMBER_VOLUME_OWNER);
+    private static final Set<Gate> GATES_FIXABLE_BY_PUSH = Set.of(Gate.MEMBER_MAX_BUFFER, Gate.MEMBER_VOLUME_OWNER);
 
     private final Situation situation;
     private final Member member;
@@ -50,45 +50,47 @@ final class UnavailableMember {
     /** Waits for a member until its progress deadline (docs/invariants.md, rule 6). */
     static Optional<Closed> of(Situation situation, Member member) {
         return HungMember.describe(situation, member)
-                .or(new UnavailableMember(situation, member)::closed)
+                .or(new UnavailableMember(situation, member)::waitOrStall)
                 .map(closed -> PeerNames.explain(situation, member, closed));
     }
 
     /**
-     * Whether the member's silence has a known cause: it is terminating or starting, or it has only just stopped
-     * answering while a broken member causes repeated elections.
+     * Whether there is a known reason why the member is not responding: it is terminating or starting, or it has only
+     * just stopped responding while a broken member causes repeated elections.
      */
     static boolean isSilenceExplained(Situation situation, Member member) {
-        UnavailableMember silent = new UnavailableMember(situation, member);
-        return silent.isTerminating()
-                || silent.isStarting()
+        UnavailableMember silentMember = new UnavailableMember(situation, member);
+        return silentMember.isTerminating()
+                || silentMember.isStarting()
                 || (member.server().isUnknown()
-                        && !silent.isUnreadableForLong()
+                        && !silentMember.isUnreadableForLong()
                         && situation.counted().stream().anyMatch(other -> needsRepair(situation, other)));
     }
 
-    /** Whether the log of the member reveals a cause that only a user can remove. */
+    /** Whether the member's log shows a cause that only a user can fix. */
     static boolean needsRepair(Situation situation, Member member) {
         return new UnavailableMember(situation, member).repairGate().isPresent();
     }
 
-    private Optional<Closed> closed() {
+    private Optional<Closed> waitOrStall() {
         Optional<Gate> repair = repairGate()
-                .filter(gate -> !FIXED_BY_A_PUSH.contains(gate) || !isOutdated() || progressDeadline.hasPassed());
+                .filter(gate -> !GATES_FIXABLE_BY_PUSH.contains(gate) || !isOutdated() || progressDeadline.hasPassed());
         if (repair.isPresent()) {
-            Diagnosis found = diagnosis().orElseThrow();
+            Diagnosis memberDiagnosis = diagnosis().orElseThrow();
             return Closed.stalledAs(
                     repair.get(),
-                    "member " + member.id() + " cannot serve (" + found.signature() + ")" + notReplaced() + ". "
-                            + explain(found));
+                    "member " + member.id() + " cannot serve (" + memberDiagnosis.signature() + ")"
+                            + describeBlockedReplacement() + ". " + explain(memberDiagnosis));
         }
-        String reason = "member " + member.id() + " " + state() + notReplaced() + notCreated();
+        String reason = "member " + member.id() + " " + describeState() + describeBlockedReplacement()
+                + describeRejectedCreation();
         if (ranOutOfMemory() && !isOutdated()) {
-            return Closed.stalledAs(Gate.MEMBER_OUT_OF_MEMORY, reason + ". " + Shortage.of(situation, member));
+            return Closed.stalledAs(
+                    Gate.MEMBER_OUT_OF_MEMORY, reason + ". " + Shortage.describeMemory(situation, member));
         }
-        Optional<Instant> rebuilt = lostVolumes().flatMap(LostVolumes::rebuiltAt);
-        if (rebuilt.isPresent()) {
-            return Closed.until(rebuilt.get(), reason + "; it gets new volumes at " + rebuilt.get());
+        Optional<Instant> rebuildTime = lostVolumes().flatMap(LostVolumes::scheduledRebuildTime);
+        if (rebuildTime.isPresent()) {
+            return Closed.until(rebuildTime.get(), reason + "; it gets new volumes at " + rebuildTime.get());
         }
         Optional<Instant> since = unavailableSince();
         if (since.isEmpty()) {
@@ -98,21 +100,21 @@ final class UnavailableMember {
         if (situation.now().isBefore(deadline)) {
             return Closed.until(deadline, reason);
         }
-        return progressDeadline.isProgressing() ? late(reason) : failed(reason);
+        return progressDeadline.isProgressing() ? waitForDataTransfer(reason) : stallAfterDeadline(reason);
     }
 
     private Optional<LostVolumes> lostVolumes() {
-        return LostVolumes.of(situation, member).filter(lost -> situation.isDesiredMember(member.id()));
+        return LostVolumes.of(situation, member).filter(volumes -> situation.isDesiredMember(member.id()));
     }
 
-    private String notReplaced() {
+    private String describeBlockedReplacement() {
         return ReplacementGates.explain(situation, member)
-                .map(held -> "; it is outdated, and is not replaced because " + held)
+                .map(blockReason -> "; it is outdated, and is not replaced because " + blockReason)
                 .orElse("");
     }
 
-    private String notCreated() {
-        return MissingPods.rejection(situation, member)
+    private String describeRejectedCreation() {
+        return MissingPods.findRejection(situation, member)
                 .map(rejection -> "; ensembled cannot " + rejection)
                 .orElse("");
     }
@@ -124,10 +126,11 @@ final class UnavailableMember {
                 .flatMap(Instance::diagnosis);
     }
 
-    private String explain(Diagnosis found) {
-        boolean mayBeTheSpec = found.cause() == Cause.RECORD_TOO_LARGE || found.cause() == Cause.DISK_INACCESSIBLE;
-        return found.cause().explanation() + ": " + found.remedy()
-                + (mayBeTheSpec && situation.revertMayHelp(member)
+    private String explain(Diagnosis memberDiagnosis) {
+        boolean mayBeCausedBySpec =
+                memberDiagnosis.cause() == Cause.RECORD_TOO_LARGE || memberDiagnosis.cause() == Cause.DISK_INACCESSIBLE;
+        return memberDiagnosis.cause().explanation() + ": " + memberDiagnosis.remedy()
+                + (mayBeCausedBySpec && situation.revertMayHelp(member)
                         ? ". If the last push caused this, push a revert"
                         : "");
     }
@@ -137,11 +140,10 @@ final class UnavailableMember {
      * deadline.
      */
     private Optional<Gate> repairGate() {
-        return diagnosis().flatMap(found -> switch (found.cause()) {
+        return diagnosis().flatMap(memberDiagnosis -> switch (memberDiagnosis.cause()) {
             case RECORD_TOO_LARGE -> Optional.of(Gate.MEMBER_MAX_BUFFER);
             case WRONG_OWNER -> Optional.of(Gate.MEMBER_VOLUME_OWNER);
-            case LOG_OF_ZEROS ->
-                Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.quorumHasItsData(situation));
+            case LOG_OF_ZEROS -> Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.hasDataQuorum(situation));
             // Without a quorum, its data may be needed, and the next leader may have a higher epoch.
             case EPOCH_AHEAD -> Optional.of(Gate.MEMBER_EPOCH).filter(gate -> situation.hasQuorumWithout(member.id()));
             // Memory is judged by the instance's problem instead, and ZooKeeper frees disk space when it starts.
@@ -159,18 +161,18 @@ final class UnavailableMember {
                 && !progressDeadline.hasPassed()
                 && progressDeadline
                         .since()
-                        .filter(since -> situation.now().isBefore(since.plus(USUAL_START)))
+                        .filter(since -> situation.now().isBefore(since.plus(NORMAL_START_TIME)))
                         .isPresent();
     }
 
-    private Optional<Closed> late(String reason) {
+    private Optional<Closed> waitForDataTransfer(String reason) {
         return Closed.until(
                 situation.now().plus(RECHECK_INTERVAL),
                 reason + "; it still moves data ("
                         + ProgressDeadline.mebibytes(progressDeadline.moved().orElseThrow()) + " so far)");
     }
 
-    private Optional<Closed> failed(String reason) {
+    private Optional<Closed> stallAfterDeadline(String reason) {
         return Closed.stalledAs(
                 stalledGate(),
                 reason + ". Not back within the progress deadline ("
@@ -184,23 +186,24 @@ final class UnavailableMember {
                         + "; no other member is restarted");
     }
 
-    private String state() {
+    private String describeState() {
         if (isStarting()) {
-            boolean first = !situation.isBootstrapped() || !situation.members().has(member.id());
-            return (first ? "is starting: " : "is restarting: ")
+            boolean isFirstStart =
+                    !situation.isBootstrapped() || !situation.members().has(member.id());
+            return (isFirstStart ? "is starting: " : "is restarting: ")
                     + (member.answers() ? member.server().detail() : "its server does not answer yet");
         }
         if (isTerminating()) {
             return "is terminating";
         }
-        if (member.isUnknown() && member.server().isUnknown() && !isUnreadableForLong() && anotherRestarts()) {
+        if (member.isUnknown() && member.server().isUnknown() && !isUnreadableForLong() && isOtherMemberRestarting()) {
             return "cannot be read at the moment, while another member is restarting";
         }
         if (member.isUnknown()) {
             return "cannot be read: "
                     + (member.server().isUnknown()
                             ? member.server().detail()
-                                    + (keepsClosingConnections() ? Shortage.ofConnections(situation) : "")
+                                    + (keepsClosingConnections() ? Shortage.describeConnections(situation) : "")
                             : member.instance().map(UnavailableMember::describe).orElse(""));
         }
         if (member.instance().isEmpty()) {
@@ -210,7 +213,7 @@ final class UnavailableMember {
         Instance instance = member.instance().get();
         if (member.lostItsData()) {
             return DataLoss.describeDisk(member)
-                    + DataLoss.removalHeldBecause(situation, member)
+                    + DataLoss.findRemovalBlocker(situation, member)
                             .map(reason -> ", and stays in the membership because " + reason)
                             .orElse("");
         }
@@ -239,7 +242,7 @@ final class UnavailableMember {
      * Whether a different member is restarting. If that member was the leader, the others change roles while they are
      * being read.
      */
-    private boolean anotherRestarts() {
+    private boolean isOtherMemberRestarting() {
         return situation.counted().stream()
                 .filter(other -> other.id() != member.id())
                 .map(other -> new UnavailableMember(situation, other))
@@ -252,7 +255,7 @@ final class UnavailableMember {
 
     private boolean isUnreadableForLong() {
         return unreadableSince()
-                .filter(since -> !situation.now().isBefore(since.plus(LONGER_THAN_AN_ELECTION)))
+                .filter(since -> !situation.now().isBefore(since.plus(ELECTION_GRACE_PERIOD)))
                 .isPresent();
     }
 
@@ -295,7 +298,7 @@ final class UnavailableMember {
             return Gate.MEMBER_OUT_OF_MEMORY;
         }
         return switch (instance.phase()) {
-            case PENDING -> notStarting(instance.problem());
+            case PENDING -> gateForPendingPod(instance.problem());
             case CRASHED -> instance.problem() == Problem.DATA_VOLUME ? Gate.MEMBER_VOLUME : Gate.MEMBER_CRASHING;
             default ->
                 member.serves()
@@ -304,7 +307,7 @@ final class UnavailableMember {
         };
     }
 
-    private static Gate notStarting(Problem problem) {
+    private static Gate gateForPendingPod(Problem problem) {
         return switch (problem) {
             case UNSCHEDULABLE -> Gate.MEMBER_UNSCHEDULABLE;
             case IMAGE -> Gate.MEMBER_IMAGE;
@@ -314,8 +317,8 @@ final class UnavailableMember {
     }
 
     /**
-     * Only the status records since when a member has been missing, for example because of a quota. The same holds for
-     * a member that is ready and answers all clients except ensembled.
+     * Only the status records when a member went missing, for example because of a quota. The same is true for a member
+     * that is ready and responds to all clients except ensembled.
      */
     private Optional<Instant> unavailableSince() {
         if (member.instance().isPresent()) {
@@ -335,7 +338,7 @@ final class UnavailableMember {
 
     /** Names the two cases in which the member is not to blame: no server can join the leader, or the member serves after all. */
     private String hint() {
-        return NonCommittingLeader.suspect(situation)
+        return NonCommittingLeader.findSuspect(situation)
                 .filter(leader -> member.server().isNotServing())
                 .map(leader -> "Member " + leader.id()
                         + " has led since a reconfiguration, and no write has succeeded after it: if it answers"
@@ -352,7 +355,7 @@ final class UnavailableMember {
                 .filter(instance -> instance.phase() == Phase.UNKNOWN)
                 .flatMap(Instance::location)
                 .map(UnavailableMember::adviceForDeadNode)
-                .or(() -> lostVolumes().filter(lost -> !isOutdated()).flatMap(LostVolumes::advice));
+                .or(() -> lostVolumes().filter(volumes -> !isOutdated()).flatMap(LostVolumes::advice));
     }
 
     private static String adviceForDeadNode(String node) {
@@ -371,24 +374,24 @@ final class UnavailableMember {
                 .map(other -> new UnavailableMember(situation, other))
                 .flatMap(other -> other
                         .adviceForNode()
-                        .map(advice -> "Member " + other.member.id() + " " + other.state() + ". " + advice)
+                        .map(advice -> "Member " + other.member.id() + " " + other.describeState() + ". " + advice)
                         .stream())
                 .findFirst();
     }
 
     private String advice() {
         Optional<String> pause = situation.pause();
-        boolean heldByPause = pause.isPresent()
+        boolean isBlockedByPause = pause.isPresent()
                 && situation.plan().restarts().stream()
                         .anyMatch(outdated -> !outdated.member().isHealthy());
         if (pause.isPresent() && member.lostItsData() && situation.isBootstrapped()) {
             return "The member is not replaced while " + pause.get() + ": end the pause";
         }
-        Optional<String> ofNode = adviceForNode().or(this::adviceForOtherNode);
-        if (ofNode.isPresent()) {
-            return ofNode.get();
+        Optional<String> nodeAdvice = adviceForNode().or(this::adviceForOtherNode);
+        if (nodeAdvice.isPresent()) {
+            return nodeAdvice.get();
         }
-        if (heldByPause) {
+        if (isBlockedByPause) {
             return "Outdated members are not replaced while " + pause.get() + ": end the pause, or repair the cause";
         }
         if (isTerminating()) {
@@ -401,16 +404,17 @@ final class UnavailableMember {
             return "Repair the cause; the rollout continues when the member can be read. A push does not help: a"
                     + " member that may be serving is not replaced";
         }
-        Optional<Diagnosis> disk = diagnosis()
-                .filter(found -> found.cause() == Cause.DISK_FULL || found.cause() == Cause.DISK_INACCESSIBLE);
-        if (disk.isPresent()) {
-            return explain(disk.get());
+        Optional<Diagnosis> diskDiagnosis = diagnosis()
+                .filter(memberDiagnosis -> memberDiagnosis.cause() == Cause.DISK_FULL
+                        || memberDiagnosis.cause() == Cause.DISK_INACCESSIBLE);
+        if (diskDiagnosis.isPresent()) {
+            return explain(diskDiagnosis.get());
         }
         if (situation.revertMayHelp(member)) {
             return "Push a fix or a revert, or repair the cause";
         }
         return situation.isBootstrapped()
-                ? adviceWithoutAPush()
+                ? adviceWithoutRevert()
                 : "The ensemble is being bootstrapped (voters: "
                         + Bootstrap.bootstrapMembership(
                                         situation.desired(),
@@ -420,7 +424,7 @@ final class UnavailableMember {
                         + "); another number of voters takes effect after that. Push a fix, or repair the cause";
     }
 
-    private String adviceWithoutAPush() {
+    private String adviceWithoutRevert() {
         return member.instance()
                         .filter(instance -> situation.isTested(instance.revision()))
                         .isPresent()

@@ -23,18 +23,18 @@ final class Unready {
     private Unready() {}
 
     /**
-     * Returns the restart of the member, or the gate that holds it; empty if there is no such member, or other gates
-     * are closed.
+     * Returns the step that restarts the member, or the gate that blocks it; empty if there is no such member, or other
+     * gates are closed.
      */
     static Optional<Decision> next(Situation situation) {
-        // In a pause, the stall itself reports that the rollout is paused.
+        // During a pause, the stall itself reports that the rollout is paused.
         if (situation.pause().isPresent() || !situation.restartsUpdate()) {
             return Optional.empty();
         }
         return situation.plan().restarts().stream()
-                .filter(outdated -> servesUnready(situation, outdated))
-                .filter(outdated -> !FailingSanityTest.keepsFromSpreading(situation, outdated.member()))
-                .filter(outdated -> othersAreHealthy(situation, outdated.member()))
+                .filter(outdated -> isServingButUnready(situation, outdated))
+                .filter(outdated -> !FailingSanityTest.shouldPreventSpread(situation, outdated.member()))
+                .filter(outdated -> areOthersHealthy(situation, outdated.member()))
                 .findFirst()
                 .map(outdated -> GateCheck.firstClosed(DisruptionGates.of(outdated.member()), situation)
                         .orElseGet(() -> Decision.Act.restart(
@@ -44,7 +44,7 @@ final class Unready {
                                         + ", and is not getting ready")));
     }
 
-    private static boolean servesUnready(Situation situation, OutdatedMember outdated) {
+    private static boolean isServingButUnready(Situation situation, OutdatedMember outdated) {
         Instance instance = outdated.instance();
         Member member = outdated.member();
         return (member.serves() || isCountedByLeader(situation, member))
@@ -57,13 +57,13 @@ final class Unready {
                 && Evidence.contradiction(situation, member).isPresent();
     }
 
-    private static boolean othersAreHealthy(Situation situation, Member member) {
-        boolean othersAreBack = situation.counted().stream()
+    private static boolean areOthersHealthy(Situation situation, Member member) {
+        boolean othersHealthy = situation.counted().stream()
                 .filter(other -> other.id() != member.id())
                 .allMatch(Member::isHealthy);
         // A member that reports that it does not serve keeps this gate closed, although the leader counts it as in
         // sync.
-        Set<Gate> contradicted = member.serves() ? Set.of() : Set.of(Gate.ONE_LEADER);
-        return othersAreBack && HealthGates.allOpenExceptMemberDown(situation.ignoring(contradicted));
+        Set<Gate> ignoredGates = member.serves() ? Set.of() : Set.of(Gate.ONE_LEADER);
+        return othersHealthy && HealthGates.areOpenExceptMemberDown(situation.ignoring(ignoredGates));
     }
 }

@@ -1,2 +1,2 @@
-/** Decides what returns an ensemble to full strength, and explains why a member is unavailable. */
+/** Decides the steps that return an ensemble to full health, and explains why a member is unavailable. */
 package dev.ensembled.reconciler.rollout.repair;

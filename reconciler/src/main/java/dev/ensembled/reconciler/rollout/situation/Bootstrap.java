@@ -33,10 +33,10 @@ public final class Bootstrap {
         return isBootstrapped(observed.members(), observed.status(), observed.remains());
     }
 
-    static boolean isBootstrapped(List<Member> members, EnsembleStatus status, boolean remains) {
+    static boolean isBootstrapped(List<Member> members, EnsembleStatus status, boolean hasLeftovers) {
         return status.wasBootstrapped()
                 || members.stream().anyMatch(Member::serves)
-                || (!isRecorded(status) && remains);
+                || (!isRecorded(status) && hasLeftovers);
     }
 
     public static boolean isRecorded(EnsembleStatus status) {
@@ -45,25 +45,25 @@ public final class Bootstrap {
 
     /** Returns the recorded bootstrap members, or the spec's members if none are recorded yet. */
     public static Membership bootstrapMembership(Desired desired, EnsembleStatus status) {
-        Membership wanted = desired.membership();
+        Membership desiredMembership = desired.membership();
         if (!isRecorded(status)) {
-            return wanted;
+            return desiredMembership;
         }
         Memory memory = status.memory();
         int observers = memory.bootstrapObservers() == null ? 0 : memory.bootstrapObservers();
         Membership bootstrapMembership = Membership.ofFirst(desired.firstId(), memory.bootstrapVoters(), observers);
         // ZooKeeper rejects a group or weight of a server that is not a voter.
-        return bootstrapMembership.voters().equals(wanted.voters())
-                ? bootstrapMembership.counting(wanted.groups(), wanted.weights())
+        return bootstrapMembership.voters().equals(desiredMembership.voters())
+                ? bootstrapMembership.counting(desiredMembership.groups(), desiredMembership.weights())
                 : bootstrapMembership;
     }
 
     /** Returns the newest committed membership that a server reports, or else the membership in the status. */
     public static Optional<Membership> committed(List<Member> members, EnsembleStatus status) {
-        return Membership.newest(members.stream().map(Member::server)).or(() -> lastReported(status));
+        return Membership.newest(members.stream().map(Member::server)).or(() -> lastReportedMembership(status));
     }
 
-    private static Optional<Membership> lastReported(EnsembleStatus status) {
+    private static Optional<Membership> lastReportedMembership(EnsembleStatus status) {
         return status.voters().isEmpty()
                 ? Optional.empty()
                 : Optional.of(Membership.ofMajority(

@@ -6,8 +6,9 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import java.util.List;
 
 /**
- * The stage of its life that an ensemble is in, which determines the rules that apply. A mode is derived from the status and the observation, and
- * is not stored. It reflects what was carried out, not what the spec asks for: an ensemble whose stop waits for approval is still running.
+ * The lifecycle stage of an ensemble, which determines the rules that apply. A mode is derived from the status and the
+ * observation, and is not stored. It reflects what has been carried out rather than what the spec asks for: an ensemble
+ * whose stop is waiting for approval is still running.
  */
 public enum Mode {
     /** No server has ever served. The ensemble does not exist yet, or is being bootstrapped. */
@@ -26,7 +27,7 @@ public enum Mode {
     /** The data on the volumes is being replaced, and no server may run. This includes the second half of a rollback. */
     RESTORING;
 
-    static Mode of(Observed observed, List<Member> counted) {
+    static Mode of(Observed observed, List<Member> countedMembers) {
         Memory memory = observed.status().memory();
         if (memory.keepsStopped()) {
             return STOPPED;
@@ -40,8 +41,8 @@ public enum Mode {
         if (!Bootstrap.isBootstrapped(observed)) {
             return NEW;
         }
-        boolean allStarting =
-                observed.status().sanityTested() == null && counted.stream().noneMatch(Member::isHealthy);
+        boolean allStarting = observed.status().sanityTested() == null
+                && countedMembers.stream().noneMatch(Member::isHealthy);
         return allStarting ? STARTING : RUNNING;
     }
 

@@ -22,13 +22,13 @@ import java.util.Optional;
  * </ol>
  */
 public final class ProgressDeadline {
-    /** Far less than any disk or network reaches. */
+    /** A conservative transfer rate, far below that of any disk or network. */
     private static final long BYTES_PER_SECOND = 4_000_000;
     /**
      * A learner reads its own data, receives the leader's data, reads it from its socket and writes it as a snapshot.
      * The snapshot is larger than the leader's own estimate.
      */
-    private static final long MAX_TIMES_OF_DATA = 10;
+    private static final long MAX_TRANSFER_FACTOR = 10;
 
     private static final long SPARE_BYTES = 256L << 20;
 
@@ -49,7 +49,7 @@ public final class ProgressDeadline {
 
     /** The minimum time that the rollout waits for the member. */
     public Duration duration() {
-        return situation.desired().spec().rollout().progressDeadline().plus(timeForData());
+        return situation.desired().spec().rollout().progressDeadline().plus(dataTransferTime());
     }
 
     /**
@@ -67,14 +67,14 @@ public final class ProgressDeadline {
     /** This time comes from the node's clock. If it is in the future, the time of the first report is used instead. */
     private Instant notReadySince(Instance instance) {
         return instance.since().isAfter(situation.now())
-                ? reported()
+                ? reportedStatus()
                         .filter(status -> Boolean.FALSE.equals(status.ready()))
                         .map(status -> Instant.parse(status.since()))
                         .orElse(situation.now())
                 : instance.since();
     }
 
-    private Optional<MemberStatus> reported() {
+    private Optional<MemberStatus> reportedStatus() {
         return situation.observed().status().members().stream()
                 .filter(status -> status.id() == member.id() && status.since() != null)
                 .findFirst();
@@ -85,7 +85,7 @@ public final class ProgressDeadline {
      * sync.
      */
     private Instant servingSince() {
-        return reported()
+        return reportedStatus()
                 .map(status -> member.server().describe().equals(status.role())
                         ? Instant.parse(status.since())
                         : situation.now())
@@ -100,21 +100,22 @@ public final class ProgressDeadline {
                         .isPresent();
     }
 
-    /** Whether the member still moves data, and does not start over repeatedly. */
+    /** Whether the member is still transferring data, without repeatedly starting over. */
     public boolean isProgressing() {
         return moved().isPresent() && repeatedSync().isEmpty();
     }
 
-    /** How many bytes the member has moved, if it still moves data. */
+    /** Returns how many bytes the member has transferred, if the transfer is still in progress. */
     public Optional<Long> moved() {
         return member.instance().flatMap(Instance::moved);
     }
 
     /** Describes a member that fetches the leader's data again and again; empty if it does not. */
     public Optional<String> repeatedSync() {
-        return moved().flatMap(moved -> leader().map(Server.Serving::dataBytes)
-                .filter(data -> moved > MAX_TIMES_OF_DATA * data + SPARE_BYTES)
-                .map(data -> "It has moved " + mebibytes(moved) + ", many times the leader's " + mebibytes(data)
+        return moved().flatMap(transferredBytes -> leader().map(Server.Serving::dataBytes)
+                .filter(dataBytes -> transferredBytes > MAX_TRANSFER_FACTOR * dataBytes + SPARE_BYTES)
+                .map(dataBytes -> "It has moved " + mebibytes(transferredBytes) + ", many times the leader's "
+                        + mebibytes(dataBytes)
                         + ": its synchronization starts over repeatedly. The leader drops a learner that takes longer"
                         + " than initLimit; raise initLimit in spec.config"));
     }
@@ -127,13 +128,13 @@ public final class ProgressDeadline {
             if (tickMillis == 0 || limit == 0) {
                 return Optional.empty();
             }
-            long needed = Math.min(MAX_INIT_LIMIT, leader.dataBytes() / (BYTES_PER_SECOND / 1000) / tickMillis);
-            return needed <= limit
+            long requiredLimit = Math.min(MAX_INIT_LIMIT, leader.dataBytes() / (BYTES_PER_SECOND / 1000) / tickMillis);
+            return requiredLimit <= limit
                     ? Optional.empty()
                     : Optional.of("The leader has " + mebibytes(leader.dataBytes())
                             + ", and drops a member whose sync takes longer than initLimit ("
                             + limit * tickMillis / 1000
-                            + "s); if the member's log shows that, set spec.config.initLimit to " + needed);
+                            + "s); if the member's log shows that, set spec.config.initLimit to " + requiredLimit);
         });
     }
 
@@ -147,8 +148,8 @@ public final class ProgressDeadline {
         return (bytes >> 20) + " MiB";
     }
 
-    /** While the leader feeds more learners than are in sync, one of them still fetches the leader's data. */
-    private Duration timeForData() {
+    /** While the leader has more learners than are in sync, one of them is still fetching the leader's data. */
+    private Duration dataTransferTime() {
         return member.server().isNotServing()
                 ? leader().filter(leader -> leader.learners() > leader.syncedFollowers() + leader.syncedObservers())
                         .map(leader -> Duration.ofSeconds(leader.dataBytes() / BYTES_PER_SECOND))

@@ -35,16 +35,17 @@ public record Quorum(Set<Integer> voters, Map<Integer, Integer> groups, Map<Inte
     /** Whether these servers form a quorum. Servers that do not vote do not count. */
     public boolean isFormedBy(Set<Integer> servers) {
         if (groups.isEmpty()) {
-            long voting = voters.stream().filter(servers::contains).count();
-            return voting > voters.size() / 2;
+            long voteCount = voters.stream().filter(servers::contains).count();
+            return voteCount > voters.size() / 2;
         }
-        Map<Integer, Integer> whole = weightByGroup(voters);
-        Map<Integer, Integer> present = weightByGroup(servers);
-        long counting = whole.values().stream().filter(weight -> weight > 0).count();
-        long won = whole.entrySet().stream()
-                .filter(group -> present.getOrDefault(group.getKey(), 0) > group.getValue() / 2)
+        Map<Integer, Integer> totalWeights = weightByGroup(voters);
+        Map<Integer, Integer> presentWeights = weightByGroup(servers);
+        long weightedGroupCount =
+                totalWeights.values().stream().filter(weight -> weight > 0).count();
+        long majorityGroupCount = totalWeights.entrySet().stream()
+                .filter(group -> presentWeights.getOrDefault(group.getKey(), 0) > group.getValue() / 2)
                 .count();
-        return won > counting / 2;
+        return majorityGroupCount > weightedGroupCount / 2;
     }
 
     /**
@@ -52,24 +53,24 @@ public record Quorum(Set<Integer> voters, Map<Integer, Integer> groups, Map<Inte
      * quorum now. With groups, this tries all subsets, which is cheap because an ensemble has few voters.
      */
     public int margin(Set<Integer> servers) {
-        List<Integer> voting =
+        List<Integer> votingServers =
                 voters.stream().filter(servers::contains).sorted().toList();
         int margin = -1;
-        while (margin < voting.size() && everyLossLeavesQuorum(voting, margin + 1)) {
+        while (margin < votingServers.size() && canSurviveLoss(votingServers, margin + 1)) {
             margin++;
         }
         return margin;
     }
 
-    private boolean everyLossLeavesQuorum(List<Integer> voting, int lost) {
+    private boolean canSurviveLoss(List<Integer> votingServers, int lostCount) {
         if (groups.isEmpty()) {
-            return voting.size() - lost > voters.size() / 2;
+            return votingServers.size() - lostCount > voters.size() / 2;
         }
-        return LongStream.range(0, 1L << voting.size())
-                .filter(set -> Long.bitCount(set) == voting.size() - lost)
-                .allMatch(set -> isFormedBy(IntStream.range(0, voting.size())
-                        .filter(index -> (set >> index & 1) == 1)
-                        .mapToObj(voting::get)
+        return LongStream.range(0, 1L << votingServers.size())
+                .filter(subset -> Long.bitCount(subset) == votingServers.size() - lostCount)
+                .allMatch(subset -> isFormedBy(IntStream.range(0, votingServers.size())
+                        .filter(index -> (subset >> index & 1) == 1)
+                        .mapToObj(votingServers::get)
                         .collect(Collectors.toUnmodifiableSet())));
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Handles rejected specs and steps. Neither keeps the ensemble from being repaired (docs/invariants.md, rule 13). */
 public final class Rejection {
     /** A platform's other gates often open by themselves, as when a certificate is about to be issued. */
-    private static final Set<Gate> STALL_AT_ONCE =
+    private static final Set<Gate> IMMEDIATE_STALL_GATES =
             EnumSet.of(Gate.REFUSED_BY_API, Gate.IMMUTABLE_FIELD, Gate.FOREIGN_OBJECT, Gate.EVICTION_REFUSED);
 
     private Rejection() {}
@@ -24,25 +24,25 @@ public final class Rejection {
     public static Optional<Decision> stalling(Situation situation) {
         return situation.refusal().or(() -> situation.observed().rejections().steps().stream()
                 .filter(Rejected::required)
-                .map(rejected -> decision(situation, rejected))
+                .map(rejectedStep -> toDecision(situation, rejectedStep))
                 .filter(Decision::isStalled)
                 .findFirst());
     }
 
-    /** Returns the gate that holds this decision's step, if the step was rejected and its retry is not due yet. */
+    /** Returns the gate that blocks this decision's step, if the step was rejected and its retry is not due yet. */
     public static Optional<Decision> of(Situation situation, Decision decision) {
-        return decision.act().flatMap(act -> waiting(situation)
-                .filter(rejected -> rejected.step().equals(act.step().key()))
+        return decision.act().flatMap(act -> stepsAwaitingRetry(situation)
+                .filter(rejectedStep -> rejectedStep.step().equals(act.step().key()))
                 .findFirst()
-                .map(rejected -> decision(situation, rejected)));
+                .map(rejectedStep -> toDecision(situation, rejectedStep)));
     }
 
-    /** Returns the gate of the first rejection of anything that the spec needs. */
+    /** Returns the gate for the first rejection that blocks the spec, if any. */
     public static Optional<Decision> any(Situation situation) {
-        return situation.refusal().or(() -> waiting(situation)
+        return situation.refusal().or(() -> stepsAwaitingRetry(situation)
                 .filter(Rejected::required)
                 .findFirst()
-                .map(rejected -> decision(situation, rejected)));
+                .map(rejectedStep -> toDecision(situation, rejectedStep)));
     }
 
     /** Returns the first decision of these rules that is not for a rejected step. */
@@ -53,7 +53,7 @@ public final class Rejection {
                 .findFirst();
     }
 
-    /** One reason to take a step, or to wait. Pure. */
+    /** A rule that may decide to take a step or to wait. It has no side effects. */
     @FunctionalInterface
     public interface Rule {
         Optional<Decision> apply(Situation situation);
@@ -61,8 +61,8 @@ public final class Rejection {
 
     /** Returns why the eviction that spreads the voters was rejected; empty if it was not, or is to be retried. */
     public static Optional<String> ofRebalancing(Situation situation) {
-        return waiting(situation)
-                .filter(rejected -> rejected.step().equals(Step.REBALANCE_KEY))
+        return stepsAwaitingRetry(situation)
+                .filter(rejectedStep -> rejectedStep.step().equals(Step.REBALANCE_KEY))
                 .findFirst()
                 .map(Rejected::reason);
     }
@@ -70,33 +70,36 @@ public final class Rejection {
     /** Returns why the last attempt at the step with this key was rejected; empty if it was not. */
     public static Optional<String> reasonFor(Situation situation, String key) {
         return situation.observed().rejections().steps().stream()
-                .filter(rejected -> rejected.step().equals(key))
+                .filter(rejectedStep -> rejectedStep.step().equals(key))
                 .findFirst()
                 .map(Rejected::reason);
     }
 
-    private static Stream<Rejected> waiting(Situation situation) {
-        return situation.observed().rejections().steps().stream().filter(rejected -> rejected.waitsAt(situation.now()));
+    private static Stream<Rejected> stepsAwaitingRetry(Situation situation) {
+        return situation.observed().rejections().steps().stream()
+                .filter(rejectedStep -> rejectedStep.waitsAt(situation.now()));
     }
 
-    private static Decision decision(Situation situation, Rejected rejected) {
-        Gate gate = Gate.named(rejected.gate()).orElseThrow();
+    private static Decision toDecision(Situation situation, Rejected rejectedStep) {
+        Gate gate = Gate.named(rejectedStep.gate()).orElseThrow();
         Instant deadline =
-                rejected.since().plus(situation.desired().spec().rollout().progressDeadline());
-        return STALL_AT_ONCE.contains(gate) || !situation.now().isBefore(deadline)
-                ? new Decision.Stalled(gate, rejected.reason())
-                : new Decision.Wait(gate, rejected.reason(), Optional.of(rejected.retryAt()));
+                rejectedStep.since().plus(situation.desired().spec().rollout().progressDeadline());
+        return IMMEDIATE_STALL_GATES.contains(gate) || !situation.now().isBefore(deadline)
+                ? new Decision.Stalled(gate, rejectedStep.reason())
+                : new Decision.Wait(gate, rejectedStep.reason(), Optional.of(rejectedStep.retryAt()));
     }
 
-    /** Returns why nothing of the spec is rolled out; empty if it is acceptable. */
-    static Optional<Decision> ofSpec(Situation situation) {
-        Rejections known = situation.observed().rejections();
-        return known.violations()
+    /** Returns why no part of the spec is rolled out; empty if the spec is acceptable. */
+    static Optional<Decision> findSpecRejection(Situation situation) {
+        Rejections rejections = situation.observed().rejections();
+        return rejections
+                .violations()
                 .<Decision>map(violations -> new Decision.Refused(violations, true))
-                .or(() -> known.unsupported()
-                        .or(() -> Versions.refusal(situation))
-                        .or(() -> nothingToAdopt(situation))
-                        .or(() -> noPortForClients(situation))
+                .or(() -> rejections
+                        .unsupported()
+                        .or(() -> Versions.findRejectionReason(situation))
+                        .or(() -> checkAdoptionTarget(situation))
+                        .or(() -> checkClientPort(situation))
                         .map(Decision.Refused::new));
     }
 
@@ -104,12 +107,12 @@ public final class Rejection {
      * Rejects the removal of the TLS port while the plaintext port is closed, because a restarted server would have no
      * client port at all.
      */
-    private static Optional<String> noPortForClients(Situation situation) {
-        boolean closed = situation
+    private static Optional<String> checkClientPort(Situation situation) {
+        boolean isPlainPortClosed = situation
                 .membership()
-                .filter(committed -> !committed.tlsOnly().isEmpty())
+                .filter(membership -> !membership.tlsOnly().isEmpty())
                 .isPresent();
-        return closed && situation.desired().spec().tls().client() == null
+        return isPlainPortClosed && situation.desired().spec().tls().client() == null
                 ? Optional.of("spec.tls.client is removed, and the servers accept no clients without TLS: first set"
                         + " spec.tls.client.required to false, which opens the port without TLS again, then move the clients, and remove"
                         + " spec.tls.client after that")
@@ -120,7 +123,7 @@ public final class Rejection {
      * Rejects the adoption of a StatefulSet that does not exist. Otherwise a wrong name or namespace would create a new
      * ensemble.
      */
-    private static Optional<String> nothingToAdopt(Situation situation) {
+    private static Optional<String> checkAdoptionTarget(Situation situation) {
         boolean exists = situation.isBootstrapped() || situation.observed().remains();
         return situation.desired().spec().adopt() == null || exists
                 ? Optional.empty()

@@ -20,34 +20,34 @@ public final class ReplicaCount {
      * added while servers of a previous owner remain, because nothing can join them. The number is zero during a
      * restore or a stop.
      *
-     * @param remains whether anything exists that may hold data of this ensemble
+     * @param hasLeftovers whether anything exists that may hold data of this ensemble
      * @param volumes all volumes of the ensemble, including those of servers that no longer exist. If the membership is
      *     unknown, every possible member has to start
      */
     public static int wanted(
-            Desired desired, List<Member> members, EnsembleStatus status, boolean remains, List<Volume> volumes) {
+            Desired desired, List<Member> members, EnsembleStatus status, boolean hasLeftovers, List<Volume> volumes) {
         if (status.memory().restoreSource().isPresent() || status.memory().keepsStopped()) {
             return 0;
         }
-        if (!Bootstrap.isBootstrapped(members, status, remains)) {
+        if (!Bootstrap.isBootstrapped(members, status, hasLeftovers)) {
             return desired.replicasUpTo(
                     Bootstrap.bootstrapMembership(desired, status).highest());
         }
-        Optional<Membership> committed = Bootstrap.committed(members, status);
-        if (committed.isEmpty()) {
-            int known = volumes.stream()
+        Optional<Membership> committedMembership = Bootstrap.committed(members, status);
+        if (committedMembership.isEmpty()) {
+            int replicasWithVolumes = volumes.stream()
                     .filter(volume -> volume.origin() != Origin.DELETED)
                     .mapToInt(volume -> desired.replicasUpTo(volume.member()))
                     .max()
                     .orElse(0);
-            return Math.max(desired.members().size(), known);
+            return Math.max(desired.members().size(), replicasWithVolumes);
         }
-        int next = desired.members().stream()
+        int nextMemberId = desired.members().stream()
                 .mapToInt(MemberSlot::id)
-                .filter(id -> !committed.get().has(id) && !hasServersFromPreviousOwner(desired, members))
+                .filter(id -> !committedMembership.get().has(id) && !hasServersFromPreviousOwner(desired, members))
                 .min()
                 .orElse(desired.firstId());
-        return desired.replicasUpTo(Math.max(committed.get().highest(), next));
+        return desired.replicasUpTo(Math.max(committedMembership.get().highest(), nextMemberId));
     }
 
     private static boolean hasServersFromPreviousOwner(Desired desired, List<Member> members) {

@@ -8,55 +8,57 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
-/** Answers questions about the failed sanity test that the status records. */
+/** Queries on the failed sanity test that is recorded in the status. */
 public final class SanityFailures {
     /** Long enough for one more complete test, so that a single chance failure does not make a member a suspect. */
     public static final Duration MINIMUM_FAILURE = Duration.ofSeconds(10);
 
     private SanityFailures() {}
 
-    /** Whether the servers with which the last test failed had passed it before an election. */
+    /** Whether the servers that failed the last test had passed it before an election. */
     public static boolean passedBefore(Situation situation) {
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
-        return failed != null && passedBefore(situation, failed);
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
+        return failedTest != null && passedBefore(situation, failedTest);
     }
 
-    public static boolean passedBefore(Situation situation, FailedSanityTest failed) {
-        return situation.proof().hasSameServers(Fingerprint.parse(failed.fingerprint()));
+    public static boolean passedBefore(Situation situation, FailedSanityTest failedTest) {
+        return situation.proof().hasSameServers(Fingerprint.parse(failedTest.fingerprint()));
     }
 
     /** Whether the last test failed through this member, or through a previous instance of it. */
     public static boolean failsThrough(Situation situation, Member member) {
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
-        return failed != null && Objects.equals(failed.member(), member.id());
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
+        return failedTest != null && Objects.equals(failedTest.member(), member.id());
     }
 
     /** Whether more than one test has failed through the current instance of a member. */
     public static boolean keepsFailingThrough(Situation situation, Member member) {
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
         return failsThrough(situation, member)
-                && failed.since() != null
-                && tookPart(member, failed)
-                && !situation.now().isBefore(Instant.parse(failed.since()).plus(MINIMUM_FAILURE));
+                && failedTest.since() != null
+                && tookPart(member, failedTest)
+                && !situation.now().isBefore(Instant.parse(failedTest.since()).plus(MINIMUM_FAILURE));
     }
 
     /**
      * Whether the test was failing repeatedly through a member's current instance before a different instance went
      * down. A single failure proves nothing, because that outage may have caused it.
      */
-    public static boolean keptFailing(Situation situation, Member member, Instance down) {
-        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
+    public static boolean keptFailing(Situation situation, Member member, Instance downInstance) {
+        FailedSanityTest failedTest = situation.observed().status().memory().failedSanityTest();
         return failsThrough(situation, member)
-                && failed.since() != null
-                && tookPart(member, failed)
-                && !down.since().isBefore(Instant.parse(failed.since()).plus(MINIMUM_FAILURE));
+                && failedTest.since() != null
+                && tookPart(member, failedTest)
+                && !downInstance
+                        .since()
+                        .isBefore(Instant.parse(failedTest.since()).plus(MINIMUM_FAILURE));
     }
 
-    /** The status has the time of the first failure in whole seconds. */
-    public static boolean tookPart(Member member, FailedSanityTest failed) {
-        Instant failedFirst = Instant.parse(failed.since()).plusSeconds(1);
+    /** The status records the time of the first failure in whole seconds. */
+    public static boolean tookPart(Member member, FailedSanityTest failedTest) {
+        Instant firstFailureTime = Instant.parse(failedTest.since()).plusSeconds(1);
         return member.instance()
-                .filter(instance -> instance.created().isBefore(failedFirst))
+                .filter(instance -> instance.created().isBefore(firstFailureTime))
                 .isPresent();
     }
 }

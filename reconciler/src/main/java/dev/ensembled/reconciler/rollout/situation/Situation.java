@@ -57,13 +57,13 @@ public record Situation(
     }
 
     public static Situation of(Desired desired, Observed observed, Plan plan, Instant now) {
-        Situation asked = of(desired, observed, plan, now, Optional.empty());
-        Optional<Decision> refusal = Rejection.ofSpec(asked);
+        Situation requestedSituation = of(desired, observed, plan, now, Optional.empty());
+        Optional<Decision> refusal = Rejection.findSpecRejection(requestedSituation);
         if (refusal.isEmpty()) {
-            return asked;
+            return requestedSituation;
         }
-        Desired running = asItRuns(desired, observed);
-        return of(running, observed, Plan.of(running, observed), now, refusal);
+        Desired runningState = withCurrentMembers(desired, observed);
+        return of(runningState, observed, Plan.of(runningState, observed), now, refusal);
     }
 
     /**
@@ -71,21 +71,24 @@ public record Situation(
      * member that lost its data is missing from the committed membership. It was a voter if a voter has a higher id, or
      * if the remaining voters are an even number.
      */
-    private static Desired asItRuns(Desired desired, Observed observed) {
+    private static Desired withCurrentMembers(Desired desired, Observed observed) {
         return Bootstrap.committed(observed.members(), observed.status())
-                .map(committed -> {
-                    int replicas = Math.max(observed.replicas().count(), desired.replicasUpTo(committed.highest()));
-                    int lastVoter = Collections.max(committed.voters());
-                    int last = desired.replicasUpTo(lastVoter) % 2 == 0 && !committed.has(lastVoter + 1)
-                            ? lastVoter + 1
-                            : lastVoter;
+                .map(committedMembership -> {
+                    int replicas =
+                            Math.max(observed.replicas().count(), desired.replicasUpTo(committedMembership.highest()));
+                    int lastVoter = Collections.max(committedMembership.voters());
+                    int highestVoterId =
+                            desired.replicasUpTo(lastVoter) % 2 == 0 && !committedMembership.has(lastVoter + 1)
+                                    ? lastVoter + 1
+                                    : lastVoter;
                     boolean keepsRoles = desired.members().stream()
-                            .filter(slot -> committed.has(slot.id()))
-                            .allMatch(slot -> slot.voter() == committed.voters().contains(slot.id()));
+                            .filter(slot -> committedMembership.has(slot.id()))
+                            .allMatch(slot ->
+                                    slot.voter() == committedMembership.voters().contains(slot.id()));
                     return keepsRoles && replicas == desired.members().size()
                             ? desired
                             : desired.with(IntStream.range(desired.firstId(), desired.firstId() + replicas)
-                                    .mapToObj(id -> new MemberSlot(id, id <= last))
+                                    .mapToObj(id -> new MemberSlot(id, id <= highestVoterId))
                                     .toList());
                 })
                 .orElse(desired);
@@ -116,20 +119,21 @@ public record Situation(
                 Set.of());
     }
 
-    /** Returns this situation with these gates open too. */
+    /** Returns a copy of this situation in which these gates also count as open. */
     public Situation ignoring(Set<Gate> gates) {
-        Set<Gate> open = new HashSet<>(ignoredGates);
-        open.addAll(gates);
-        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, mode, Set.copyOf(open));
+        Set<Gate> openGates = new HashSet<>(ignoredGates);
+        openGates.addAll(gates);
+        return new Situation(
+                desired, observed, plan, now, refusal, members, replicas, counted, mode, Set.copyOf(openGates));
     }
 
     /** Where no server reports the membership, each server that is desired or has an instance may be a member. */
     private static Membership possibleMembers(Desired desired, Observed observed) {
-        Membership possible = desired.membership();
+        Membership possibleMembership = desired.membership();
         for (int id : observed.instances()) {
-            possible = possible.has(id) ? possible : possible.with(id, true);
+            possibleMembership = possibleMembership.has(id) ? possibleMembership : possibleMembership.with(id, true);
         }
-        return possible;
+        return possibleMembership;
     }
 
     /** How many members the committed membership can lose at once. */
@@ -145,7 +149,7 @@ public record Situation(
                         new Decision.Act(new EnsembleStep.Apply(objects, replicas, tolerated(), releases), reason));
     }
 
-    /** Whether the pod template is what the spec asks for. */
+    /** Whether the pod template matches the spec. */
     public boolean isReleased() {
         return observed.revisions().unreleased().isEmpty();
     }
@@ -169,10 +173,10 @@ public record Situation(
         EnsembleStatus status = observed.status();
         long version = Zxid.parse(status.configVersion());
         // Only a bootstrap and a restore give the membership a version that belongs to no transaction.
-        boolean restored = version != 0 && (int) version == 0 && !proof().hasConfigVersion(version);
+        boolean wasRestored = version != 0 && (int) version == 0 && !proof().hasConfigVersion(version);
         return status.sanityTested() != null
                 && status.memory().sanityTestedRevision() != null
-                && !restored
+                && !wasRestored
                 && member.instance()
                         .map(Instance::revision)
                         .or(() -> observed.target().map(Revision::id))
@@ -213,7 +217,7 @@ public record Situation(
         return desired.wants(member);
     }
 
-    /** Whether a member has not been ready by its progress deadline. */
+    /** Whether a member has failed to become ready by its progress deadline. */
     public boolean isPastDeadline(Member member) {
         return ProgressDeadline.of(this, member).hasPassed();
     }
@@ -235,14 +239,14 @@ public record Situation(
 
     /** Like {@link #hasQuorum}, assuming that this member does not serve. */
     public boolean hasQuorumWithout(int member) {
-        Set<Integer> others =
+        Set<Integer> otherVoters =
                 servingVoters().stream().filter(id -> id != member).collect(toUnmodifiableSet());
         Optional<Server.Serving> leader = observed.leader()
-                .filter(leading -> leading.id() != member)
-                .flatMap(leading -> leading.server().serving());
+                .filter(candidate -> candidate.id() != member)
+                .flatMap(candidate -> candidate.server().serving());
         return leader.isPresent()
-                && Quorum.of(leader.get().membership()).isFormedBy(others)
-                && leader.get().syncedFollowers() >= others.size() - 1
+                && Quorum.of(leader.get().membership()).isFormedBy(otherVoters)
+                && leader.get().syncedFollowers() >= otherVoters.size() - 1
                 && (!leader.get().membership().groups().isEmpty()
                         || leader.get().syncedFollowers() + 1
                                 > leader.get().membership().voters().size() / 2);
@@ -256,7 +260,7 @@ public record Situation(
                 .map(leader -> Long.toHexString(leader.zxid() >>> Integer.SIZE))
                 .orElse("");
         String version = membership()
-                .map(committed -> Long.toHexString(committed.version()))
+                .map(committedMembership -> Long.toHexString(committedMembership.version()))
                 .orElse("none");
         return new Fingerprint(instancesFingerprint(), epoch, version);
     }
@@ -268,8 +272,9 @@ public record Situation(
 
     /** Whether the last sanity test passed with these instances, but in another membership. */
     public boolean reconfiguredSinceSanityTest() {
-        Fingerprint current = fingerprint();
-        return proof().instances().equals(current.instances()) && !proof().hasSameServers(current);
+        Fingerprint currentFingerprint = fingerprint();
+        return proof().instances().equals(currentFingerprint.instances())
+                && !proof().hasSameServers(currentFingerprint);
     }
 
     /** Whether the last sanity test passed in this membership, with any instances. */

@@ -44,21 +44,22 @@ public final class ToleratedDisruptions {
      */
     public static Optional<Decision> adjustBudget(Situation situation) {
         Observed observed = situation.observed();
-        Optional<Integer> present = observed.budgets().stream()
+        Optional<Integer> currentValue = observed.budgets().stream()
                 .flatMap(budget -> budget.ownMaxUnavailable().stream())
                 .findFirst();
         List<ObjectState> budget = observed.objects().stream()
                 .filter(object -> object.isBudget() && object.state() != State.DRIFT_CONFLICT)
                 .toList();
-        if (present.isEmpty() || budget.isEmpty()) {
+        if (currentValue.isEmpty() || budget.isEmpty()) {
             return Optional.empty();
         }
         int limit = situation.desired().spec().budget().maxUnavailable();
-        // The limit of a rejected spec is not rolled out. It only decides whether a closed PDB opens again.
-        int meanwhile = present.get() > 0 ? present.get() : Math.min(limit, 1);
-        int allowed = situation.refusal().isPresent() ? meanwhile : limit;
-        int value = Math.min(allowed, situation.tolerated());
-        return value == present.get()
+        // The limit in a rejected spec is not rolled out. It only determines whether a PDB that allows no disruptions
+        // is reopened.
+        int interimLimit = currentValue.get() > 0 ? currentValue.get() : Math.min(limit, 1);
+        int effectiveLimit = situation.refusal().isPresent() ? interimLimit : limit;
+        int value = Math.min(effectiveLimit, situation.tolerated());
+        return value == currentValue.get()
                 ? Optional.empty()
                 : Optional.of(new Decision.Act(
                         new EnsembleStep.Apply(budget, situation.replicas(), value, false),
@@ -72,17 +73,17 @@ public final class ToleratedDisruptions {
      * server is not ready, after the joining server's progress deadline, and while the sanity test fails.
      */
     private static boolean isAboutToJoin(
-            Desired desired, List<Member> members, Membership committed, EnsembleStatus status, Instant now) {
-        Predicate<Member> joins =
-                member -> desired.membership().voters().contains(member.id()) && !committed.has(member.id());
-        Instant overdue = now.minus(desired.spec().rollout().progressDeadline());
+            Desired desired, List<Member> members, Membership committedMembership, EnsembleStatus status, Instant now) {
+        Predicate<Member> isJoining =
+                member -> desired.membership().voters().contains(member.id()) && !committedMembership.has(member.id());
+        Instant cutoff = now.minus(desired.spec().rollout().progressDeadline());
         Predicate<Member> isOnTime =
-                member -> member.instance().orElseThrow().since().isAfter(overdue);
-        List<Member> existing =
+                member -> member.instance().orElseThrow().since().isAfter(cutoff);
+        List<Member> existingMembers =
                 members.stream().filter(member -> member.instance().isPresent()).toList();
-        return committed.voters().size() > 1
+        return committedMembership.voters().size() > 1
                 && status.memory().failedSanityTest() == null
-                && existing.stream().anyMatch(joins)
-                && existing.stream().allMatch(joins.and(isOnTime).or(Member::isHealthy));
+                && existingMembers.stream().anyMatch(isJoining)
+                && existingMembers.stream().allMatch(isJoining.and(isOnTime).or(Member::isHealthy));
     }
 }

@@ -23,33 +23,33 @@ public final class Versions {
 
     private Versions() {}
 
-    /** Why the desired version or image is rejected. */
-    static Optional<String> refusal(Situation situation) {
-        return downgrade(situation).or(() -> imageOfAnotherVersion(situation));
+    /** Returns why the desired version or image is rejected; empty if both are accepted. */
+    static Optional<String> findRejectionReason(Situation situation) {
+        return checkDowngrade(situation).or(() -> checkImageVersion(situation));
     }
 
     /**
      * All upgrade rules use {@code spec.version}, so an image of a different version would bypass them. The image is
      * accepted if all servers already run it, or if a server has shown that its tag is wrong.
      */
-    private static Optional<String> imageOfAnotherVersion(Situation situation) {
+    private static Optional<String> checkImageVersion(Situation situation) {
         EnsembleSpec spec = situation.desired().spec();
         ImageTag tag = ImageTag.of(spec.image());
         if (!tag.contradicts(spec.version())) {
             return Optional.empty();
         }
-        Map<Boolean, List<Member>> byImage = situation.observed().members().stream()
+        Map<Boolean, List<Member>> membersByImage = situation.observed().members().stream()
                 .filter(member -> member.instance().flatMap(Instance::image).isPresent())
                 .collect(Collectors.partitioningBy(
                         member -> hasImage(member.instance().orElseThrow(), spec.image())));
-        boolean tagIsWrong = byImage.get(true).stream()
+        boolean isTagWrong = membersByImage.get(true).stream()
                 .flatMap(member -> member.server().serving().stream())
                 .anyMatch(serving -> runs(serving, spec.version()));
         // Without pods, as during a restore, the pod template shows which image the servers had.
         boolean changesImage = situation.observed().instances().isEmpty()
-                ? !situation.isReleased() && !isImageOfTemplate(situation)
-                : !byImage.get(false).isEmpty();
-        return !changesImage || tagIsWrong
+                ? !situation.isReleased() && !isImageInTemplate(situation)
+                : !membersByImage.get(false).isEmpty();
+        return !changesImage || isTagWrong
                 ? Optional.empty()
                 : Optional.of("spec.image has the tag " + tag.text() + ", and spec.version is " + spec.version()
                         + ". The rules for upgrades go by spec.version, so no server is restarted with this image: set"
@@ -57,13 +57,13 @@ public final class Versions {
                         + ". If the tag is not a ZooKeeper version, name the image by its digest alone");
     }
 
-    private static boolean isImageOfTemplate(Situation situation) {
+    private static boolean isImageInTemplate(Situation situation) {
         String aspect = RestartReason.IMAGE_CHANGED.aspect();
         Revisions revisions = situation.observed().revisions();
         return revisions
                 .target()
                 .map(target -> target.aspects().get(aspect))
-                .equals(revisions.desired().map(wanted -> wanted.aspects().get(aspect)));
+                .equals(revisions.desired().map(revision -> revision.aspects().get(aspect)));
     }
 
     /** The registry does not matter, and admission may have replaced the tag by a digest when the pod was created. */
@@ -76,19 +76,21 @@ public final class Versions {
      * A revert is allowed as long as some server has never run the newer version. After that, the older version may be
      * unable to read the data.
      */
-    private static Optional<String> downgrade(Situation situation) {
-        String wanted = situation.desired().spec().version();
-        List<String> serving =
+    private static Optional<String> checkDowngrade(Situation situation) {
+        String desiredVersion = situation.desired().spec().version();
+        List<String> servingVersions =
                 situation.serving().stream().map(Server.Serving::version).toList();
         // A downgrade that is pushed during an outage must not be applied either.
-        List<String> running = serving.isEmpty()
+        List<String> runningVersions = servingVersions.isEmpty()
                 ? Stream.ofNullable(situation.observed().status().memory().version())
                         .toList()
-                : serving;
-        boolean isDowngrade = !running.isEmpty() && running.stream().allMatch(version -> isOlderMinor(wanted, version));
+                : servingVersions;
+        boolean isDowngrade = !runningVersions.isEmpty()
+                && runningVersions.stream().allMatch(version -> isOlderMinor(desiredVersion, version));
         return isDowngrade && !situation.desired().spec().allow().downgrade()
-                ? Optional.of((serving.isEmpty() ? "every server ran " : "every server runs ") + running.get(0)
-                        + ", and the spec asks for " + wanted
+                ? Optional.of((servingVersions.isEmpty() ? "every server ran " : "every server runs ")
+                        + runningVersions.get(0)
+                        + ", and the spec asks for " + desiredVersion
                         + ". ZooKeeper does not promise that an older minor version reads what a newer one wrote: set"
                         + " spec.version back, or spec.allow.downgrade to true after a backup")
                 : Optional.empty();
@@ -98,12 +100,12 @@ public final class Versions {
      * Returns the members that run the desired version. Learners are excluded, because they may be created on it before
      * any member is upgraded.
      */
-    public static Stream<Member> upgraded(Situation situation, String wanted) {
+    public static Stream<Member> upgraded(Situation situation, String desiredVersion) {
         return situation.counted().stream()
                 .filter(member -> situation.members().has(member.id()))
                 .filter(member -> member.server()
                         .serving()
-                        .filter(serving -> runs(serving, wanted))
+                        .filter(serving -> runs(serving, desiredVersion))
                         .isPresent());
     }
 
@@ -114,8 +116,8 @@ public final class Versions {
     }
 
     /** Whether the first version has an older minor version than the second, and so may be unable to read its data. */
-    public static boolean isOlderMinor(String version, String other) {
-        return minor(version) < minor(other);
+    public static boolean isOlderMinor(String version, String otherVersion) {
+        return minor(version) < minor(otherVersion);
     }
 
     public static int minor(String version) {

@@ -7,7 +7,7 @@ import java.util.List;
 public final class VolumeCommands {
     private VolumeCommands() {}
 
-    /** Returns the command after which these pods come back with new PVCs. */
+    /** Returns the command that makes these pods come back with new PVCs. */
     public static String delete(Situation situation, List<String> claims, List<String> pods) {
         String delete = "kubectl -n " + situation.desired().id().namespace() + " delete ";
         return delete + "pvc " + String.join(" ", claims) + " --wait=false && " + delete + "pod "

@@ -40,7 +40,7 @@ public record BackupSpec(
                 @Size(max = 63)
                 @Default("\"default\"")
                 String destination) {
-    /** The destination that is used if the spec names none. */
+    /** The destination to use if the spec does not set one. */
     public static final String DEFAULT_DESTINATION = "default";
 
     /** A DNS label. */
@@ -63,7 +63,7 @@ public record BackupSpec(
     }
 
     /**
-     * The retention policy. A backup is deleted when none of these rules keeps it.
+     * The retention policy. A backup is deleted unless one of these rules retains it.
      *
      * @param last how many of the newest backups to keep
      * @param daily for how many days to keep the day's newest backup; days without backups do not count

@@ -48,7 +48,7 @@ public record BackupStatus(
     }
 
     /**
-     * Finds a backup by the name that a user gave.
+     * Finds a backup by its user-supplied name.
      *
      * @param name {@value RestoreSpec#LATEST}, or a time, which selects the newest backup at or before that time
      * @return empty if no backup matches or the name is malformed
@@ -61,7 +61,7 @@ public record BackupStatus(
             Instant time = OffsetDateTime.parse(name).toInstant();
             return backups.stream()
                     .filter(backup -> !backup.instant().isAfter(time))
-                    .reduce((before, after) -> after);
+                    .reduce((older, newer) -> newer);
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }

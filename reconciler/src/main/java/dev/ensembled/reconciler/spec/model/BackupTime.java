@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Parses a backup name from a spec or the command line. Accepts the common time formats if they are unambiguous. */
 public final class BackupTime {
     private static final String EXTENSION = "(?:\\.SNAPSHOT\\.GZ|\\.JSON)?";
-    private static final Pattern IN_DIRECTORY = Pattern.compile(".*/([0-9]{8}T[0-9]{6}Z)" + EXTENSION);
+    private static final Pattern FILE_PATH = Pattern.compile(".*/([0-9]{8}T[0-9]{6}Z)" + EXTENSION);
 
     /** ISO 8601 with or without separators, as written by backup file names, Kubernetes, Go and {@code date}. */
     private static final Pattern TIME = Pattern.compile("(?<year>[0-9]{4})[-/]?(?<month>[0-9]{2})[-/]?(?<day>[0-9]{2})"
@@ -36,16 +36,16 @@ public final class BackupTime {
         if (text.equalsIgnoreCase(RestoreSpec.LATEST)) {
             return RestoreSpec.LATEST;
         }
-        Matcher file = IN_DIRECTORY.matcher(text);
-        if (file.matches()) {
+        Matcher fileMatcher = FILE_PATH.matcher(text);
+        if (fileMatcher.matches()) {
             // The directories name an ensemble, which may differ from the ensemble whose backup would be restored.
-            throw invalid(input, ": write " + file.group(1) + ", without the directories");
+            throw invalidTimeException(input, ": write " + fileMatcher.group(1) + ", without the directories");
         }
         Matcher time = TIME.matcher(text);
         try {
-            return (time.matches() ? instant(time, input) : parseHttpDate(input)).toString();
+            return (time.matches() ? toInstant(time, input) : parseHttpDate(input)).toString();
         } catch (DateTimeException e) {
-            throw invalid(input, time.matches() ? ": there is no such day or time" : "");
+            throw invalidTimeException(input, time.matches() ? ": there is no such day or time" : "");
         }
     }
 
@@ -55,36 +55,38 @@ public final class BackupTime {
                 .toInstant();
     }
 
-    private static Instant instant(Matcher time, String input) {
-        LocalDate day = LocalDate.of(number(time, "year"), number(time, "month"), number(time, "day"));
+    private static Instant toInstant(Matcher time, String input) {
+        LocalDate date = LocalDate.of(parseGroup(time, "year"), parseGroup(time, "month"), parseGroup(time, "day"));
         if (time.group("hour") == null) {
-            throw invalid(
+            throw invalidTimeException(
                     input,
-                    ": the time and the time zone are missing. Write " + day
+                    ": the time and the time zone are missing. Write " + date
                             + "T23:59:59Z for the last backup of that day in UTC");
         }
-        LocalTime clock = LocalTime.of(number(time, "hour"), number(time, "minute"), number(time, "second"));
+        LocalTime timeOfDay =
+                LocalTime.of(parseGroup(time, "hour"), parseGroup(time, "minute"), parseGroup(time, "second"));
         if (time.group("offset") != null) {
-            return day.atTime(clock).toInstant(ZoneOffset.of(time.group("offset")));
+            return date.atTime(timeOfDay).toInstant(ZoneOffset.of(time.group("offset")));
         }
-        Instant inUtc = day.atTime(clock).toInstant(ZoneOffset.UTC);
+        Instant utcInstant = date.atTime(timeOfDay).toInstant(ZoneOffset.UTC);
         if (time.group("utc") == null) {
-            throw invalid(
+            throw invalidTimeException(
                     input,
                     (time.group("name") == null
                                     ? ": the time zone is missing"
                                     : ": short names of time zones are ambiguous")
-                            + ". Write " + inUtc + " for UTC, or an offset such as +01:00 instead of the Z");
+                            + ". Write " + utcInstant + " for UTC, or an offset such as +01:00 instead of the Z");
         }
-        return inUtc;
+        return utcInstant;
     }
 
-    private static int number(Matcher time, String group) {
+    private static int parseGroup(Matcher time, String group) {
         return Integer.parseInt(Objects.requireNonNullElse(time.group(group), "0"));
     }
 
-    private static IllegalArgumentException invalid(String input, String cause) {
-        String shown = input.length() > 100 ? input.substring(0, 100) + "..." : input;
-        return new IllegalArgumentException("must be " + RestoreSpec.BACKUP_FORM + ", not \"" + shown + "\"" + cause);
+    private static IllegalArgumentException invalidTimeException(String input, String cause) {
+        String truncatedInput = input.length() > 100 ? input.substring(0, 100) + "..." : input;
+        return new IllegalArgumentException(
+                "must be " + RestoreSpec.BACKUP_FORM + ", not \"" + truncatedInput + "\"" + cause);
     }
 }

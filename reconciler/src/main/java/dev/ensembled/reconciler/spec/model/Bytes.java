@@ -14,15 +14,15 @@ public final class Bytes {
 
     /** Parses a size field of the ensemble spec into bytes; empty if the text is not a size. */
     public static Optional<BigDecimal> of(String text) {
-        return SIZE.matcher(text).matches() ? Optional.of(amount(text)) : Optional.empty();
+        return SIZE.matcher(text).matches() ? Optional.of(parseBytes(text)) : Optional.empty();
     }
 
     /** Parses a Kubernetes quantity into bytes; empty if the text is not in one of the common notations. */
     public static Optional<BigDecimal> ofQuantity(String text) {
-        return QUANTITY.matcher(text).matches() ? Optional.of(amount(text)) : Optional.empty();
+        return QUANTITY.matcher(text).matches() ? Optional.of(parseBytes(text)) : Optional.empty();
     }
 
-    private static BigDecimal amount(String text) {
+    private static BigDecimal parseBytes(String text) {
         return Quantity.getAmountInBytes(Quantity.parse(text));
     }
 }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The connection strings of an ensemble. A string is null if clients cannot connect that way. */
+/** The connection strings of an ensemble. A field is null if that connection method is unavailable. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Connection(

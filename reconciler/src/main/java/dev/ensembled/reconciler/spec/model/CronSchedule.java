@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A five-field cron schedule, evaluated in the local time of a time zone. Immutable.
+ * A five-field cron schedule, evaluated in the local time of a time zone. Instances are immutable.
  *
  * <p>If daylight saving time skips a scheduled time, the schedule fires at the moment of the clock change. If a
  * scheduled time occurs twice, the schedule fires only the first time.
@@ -23,7 +23,7 @@ public final class CronSchedule {
     private static final CronParser PARSER = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
     private static final String PARSER_PREFIX = "Failed to parse cron expression. ";
     /** An arbitrary start time for checking that an expression ever fires. */
-    private static final LocalDateTime EARLY = LocalDateTime.of(2000, 1, 1, 0, 0);
+    private static final LocalDateTime REFERENCE_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     /** The macros that a Kubernetes CronJob accepts. */
     private static final Map<String, String> MACROS = Map.of(
@@ -35,10 +35,10 @@ public final class CronSchedule {
             "@midnight", "0 0 * * *",
             "@hourly", "0 * * * *");
 
-    private final ExecutionTime times;
+    private final ExecutionTime executionTime;
 
-    private CronSchedule(ExecutionTime times) {
-        this.times = times;
+    private CronSchedule(ExecutionTime executionTime) {
+        this.executionTime = executionTime;
     }
 
     /**
@@ -47,9 +47,9 @@ public final class CronSchedule {
      * @throws IllegalArgumentException if the expression is invalid or never fires; the message is meant for the user
      */
     public static CronSchedule of(String expression) {
-        CronSchedule crontab;
+        CronSchedule schedule;
         try {
-            crontab = new CronSchedule(ExecutionTime.forCron(PARSER.parse(fields(expression))));
+            schedule = new CronSchedule(ExecutionTime.forCron(PARSER.parse(fields(expression))));
         } catch (IndexOutOfBoundsException e) {
             // The parser counts the fields before it checks that there are any.
             throw new IllegalArgumentException("none of the five fields is set", e);
@@ -58,10 +58,10 @@ public final class CronSchedule {
                     String.valueOf(e.getMessage()).replace(PARSER_PREFIX, "").replaceFirst("!$", "");
             throw new IllegalArgumentException(message, e);
         }
-        if (crontab.nextLocalTime(EARLY).isEmpty()) {
+        if (schedule.nextLocalTime(REFERENCE_TIME).isEmpty()) {
             throw new IllegalArgumentException("the date does not exist in any year");
         }
-        return crontab;
+        return schedule;
     }
 
     public static boolean isValid(String expression) {
@@ -80,20 +80,22 @@ public final class CronSchedule {
 
     /** Returns the first scheduled time after the given instant. */
     Instant next(ZoneId zone, Instant after) {
-        LocalDateTime clock = LocalDateTime.ofInstant(after, zone);
-        ZoneOffsetTransition change = zone.getRules().previousTransition(after.plusNanos(1));
-        boolean inRepeatedHour = change != null && change.isOverlap() && clock.isBefore(change.getDateTimeBefore());
+        LocalDateTime localTime = LocalDateTime.ofInstant(after, zone);
+        ZoneOffsetTransition previousTransition = zone.getRules().previousTransition(after.plusNanos(1));
+        boolean inRepeatedHour = previousTransition != null
+                && previousTransition.isOverlap()
+                && localTime.isBefore(previousTransition.getDateTimeBefore());
         LocalDateTime next = nextLocalTime(
-                        inRepeatedHour ? change.getDateTimeBefore().minusSeconds(1) : clock)
-                .orElseThrow(() -> new IllegalStateException("no later time than " + clock));
-        ZoneOffsetTransition skip = zone.getRules().getTransition(next);
-        return skip != null && skip.isGap()
-                ? skip.getInstant()
+                        inRepeatedHour ? previousTransition.getDateTimeBefore().minusSeconds(1) : localTime)
+                .orElseThrow(() -> new IllegalStateException("no later time than " + localTime));
+        ZoneOffsetTransition transition = zone.getRules().getTransition(next);
+        return transition != null && transition.isGap()
+                ? transition.getInstant()
                 : next.atZone(zone).toInstant();
     }
 
     /** Returns the next local time. The cron library does not handle clock changes, so it is called with UTC. */
-    private Optional<LocalDateTime> nextLocalTime(LocalDateTime clock) {
-        return times.nextExecution(clock.atZone(ZoneOffset.UTC)).map(time -> time.toLocalDateTime());
+    private Optional<LocalDateTime> nextLocalTime(LocalDateTime localTime) {
+        return executionTime.nextExecution(localTime.atZone(ZoneOffset.UTC)).map(time -> time.toLocalDateTime());
     }
 }

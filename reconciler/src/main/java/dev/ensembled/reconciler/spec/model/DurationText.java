@@ -20,23 +20,23 @@ public final class DurationText {
     /** The schema's pattern, used together with a minimum length. The digits are limited to prevent overflow. */
     public static final String PATTERN = "^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?([0-9]{1,6}ms)?$";
 
-    private static final Pattern COMPILED = Pattern.compile(PATTERN);
+    private static final Pattern COMPILED_PATTERN = Pattern.compile(PATTERN);
 
     private DurationText() {}
 
     /** Parses a duration; empty if the text is malformed. */
     public static Optional<Duration> parse(String text) {
-        Matcher matcher = COMPILED.matcher(text);
+        Matcher matcher = COMPILED_PATTERN.matcher(text);
         if (text.isEmpty() || !matcher.matches()) {
             return Optional.empty();
         }
-        return Optional.of(Duration.ofHours(amount(matcher.group(1), 1))
-                .plusMinutes(amount(matcher.group(2), 1))
-                .plusSeconds(amount(matcher.group(3), 1))
-                .plusMillis(amount(matcher.group(4), 2)));
+        return Optional.of(Duration.ofHours(parseAmount(matcher.group(1), 1))
+                .plusMinutes(parseAmount(matcher.group(2), 1))
+                .plusSeconds(parseAmount(matcher.group(3), 1))
+                .plusMillis(parseAmount(matcher.group(4), 2)));
     }
 
-    private static long amount(String part, int unitLength) {
+    private static long parseAmount(String part, int unitLength) {
         return part == null ? 0 : Long.parseLong(part.substring(0, part.length() - unitLength));
     }
 

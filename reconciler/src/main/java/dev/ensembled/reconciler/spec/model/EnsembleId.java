@@ -17,8 +17,8 @@ public record EnsembleId(String namespace, String name) implements Comparable<En
 
     @Override
     public int compareTo(EnsembleId other) {
-        int byNamespace = namespace.compareTo(other.namespace);
-        return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
+        int namespaceOrder = namespace.compareTo(other.namespace);
+        return namespaceOrder != 0 ? namespaceOrder : name.compareTo(other.name);
     }
 
     /** Returns {@code namespace/name}. */

@@ -147,7 +147,8 @@ public record EnsembleSpec(
                 AdoptSpec adopt) {
 
     /**
-     * The maximum even with {@code allow.manyVoters}. It is odd, and leaves room for an observer in an ensemble of 50.
+     * The hard limit on voters, which applies even with {@code allow.manyVoters}. The number is odd, and leaves room
+     * for an observer in an ensemble of 50.
      */
     public static final int MAX_VOTERS = 49;
 
@@ -337,7 +338,7 @@ public record EnsembleSpec(
         }
     }
 
-    /** The settings of the ensemble's own PDB. */
+    /** The settings of the ensemble's PDB. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Budget(
             @JsonPropertyDescription(

@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
  * @param voters ids of the voters in the committed configuration, as last observed
  * @param observers ids of the observers in the committed configuration, as last observed
  * @param bootstrapped whether the ensemble has ever served with all its members; never becomes false again
- * @param sanityTested a fingerprint of what the last successful sanity test covered: the running instances (or only the
- *     leader), the membership and the epoch
+ * @param sanityTested a fingerprint of the state that the last successful sanity test covered: the running instances
+ *     (or only the leader), the membership and the epoch
  * @param memory rollout state that cannot be observed
  * @param driftRepairs how many times an object was restored after a different field manager had changed it
  * @param volumes the sizes of the smallest volumes in use; the spec cannot go below them
@@ -57,7 +57,10 @@ public record EnsembleStatus(
     /** The condition that is true while the servers are stopped on purpose. Absent until a spec requests a stop. */
     public static final String STOPPED = "Stopped";
 
-    /** The reason of the Stopped condition from a start until a leader is elected or the progress deadline passes. */
+    /**
+     * The Stopped condition's reason while the ensemble is starting. It applies until a leader is elected or the
+     * progress deadline passes.
+     */
     public static final String STARTING = "Starting";
 
     public EnsembleStatus {
@@ -85,8 +88,8 @@ public record EnsembleStatus(
 
     /** Returns a copy with the drift repair counter increased. */
     public EnsembleStatus withMoreDriftRepairs(long repairs) {
-        long before = driftRepairs == null ? 0 : driftRepairs;
-        return copy(bootstrapped, members, sanityTested, memory, before + repairs);
+        long previousRepairs = driftRepairs == null ? 0 : driftRepairs;
+        return copy(bootstrapped, members, sanityTested, memory, previousRepairs + repairs);
     }
 
     public EnsembleStatus withMemory(Memory newMemory) {
@@ -134,7 +137,7 @@ public record EnsembleStatus(
                 driftRepairs);
     }
 
-    /** Returns a copy with a new rollout report and the observations unchanged. */
+    /** Returns a copy with a new rollout report and the same observed state. */
     public EnsembleStatus with(
             long generation, List<Condition> newConditions, RolloutStatus newRollout, SourceStatus newSource) {
         return new EnsembleStatus(
@@ -203,7 +206,7 @@ public record EnsembleStatus(
                         .isPresent();
     }
 
-    /** The reported number of members that do not run the desired revision yet. */
+    /** The reported number of members that are not running the desired revision yet. */
     public int outdated() {
         return rollout == null || rollout.outdated() == null ? 0 : rollout.outdated();
     }
@@ -214,8 +217,8 @@ public record EnsembleStatus(
     }
 
     /**
-     * Returns since when a member has had no pod or process. Empty if the member has one, is stopped on purpose, or is
-     * not in the status.
+     * Returns the time at which a member's pod or process went missing. The result is empty if the member is present,
+     * is stopped on purpose, or is not in the status.
      */
     public Optional<Instant> missingSince(int member) {
         return members.stream()
@@ -235,7 +238,7 @@ public record EnsembleStatus(
      * @param sanityTestedRevision the last revision at which the whole ensemble passed a sanity test
      * @param failedSanityTest the failing sanity test; null if the last test passed
      * @param version the ZooKeeper version that every server ran when the last rollout finished
-     * @param restoring the backup that is being written to the volumes while no server runs; otherwise null
+     * @param restoring the backup that is being written to the volumes while no server is running; otherwise null
      * @param handledRestore the last restore request that was handled
      * @param untouched true while the restore has not written to any volume. The flag is cleared before the first
      *     write, so a restore in an unknown state cannot be cancelled
@@ -245,7 +248,7 @@ public record EnsembleStatus(
      * @param stopped true from a requested stop until the servers may start again; otherwise null
      * @param rebalance the last rebalancing attempt; null if there was none or it succeeded
      * @param lostVolumes the volumes whose nodes were deleted since the voters were last spread
-     * @param pendingTemplate the digest of the pod template that the condition ReleasePending is about; otherwise null
+     * @param pendingTemplate the digest of the pod template that the ReleasePending condition refers to; otherwise null
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -290,8 +293,8 @@ public record EnsembleStatus(
         }
 
         /** Records the chroots that exist, so that they are not created again. */
-        public Memory withChroots(List<String> created) {
-            return with(copy -> copy.chroots = created);
+        public Memory withChroots(List<String> createdChroots) {
+            return with(copy -> copy.chroots = createdChroots);
         }
 
         public Memory bootstrapping(int voters, int observers) {
@@ -305,8 +308,8 @@ public record EnsembleStatus(
             return with(copy -> copy.handledRequest = request);
         }
 
-        public Memory snapshotTakenFor(String upgradedTo) {
-            return with(copy -> copy.snapshotFor = upgradedTo);
+        public Memory snapshotTakenFor(String targetVersion) {
+            return with(copy -> copy.snapshotFor = targetVersion);
         }
 
         public Memory sanityTestedAt(String revision) {
@@ -314,11 +317,11 @@ public record EnsembleStatus(
         }
 
         /** Records a failed sanity test; null clears the failure. */
-        public Memory failing(FailedSanityTest failed) {
-            return with(copy -> copy.failedSanityTest = failed);
+        public Memory failing(FailedSanityTest failure) {
+            return with(copy -> copy.failedSanityTest = failure);
         }
 
-        /** Records the version that every server runs. */
+        /** Records the version that every server is running. */
         public Memory running(String runningVersion) {
             return with(copy -> copy.version = runningVersion);
         }
@@ -329,10 +332,10 @@ public record EnsembleStatus(
         }
 
         /** Records the source of a running restore; null records that the restore is over. */
-        public Memory restoring(RestoreSource from) {
+        public Memory restoring(RestoreSource dataSource) {
             return with(copy -> {
-                copy.restoring = from instanceof RestoreSpec backup ? backup : null;
-                copy.recovering = from instanceof Recovery recovery ? recovery : null;
+                copy.restoring = dataSource instanceof RestoreSpec backup ? backup : null;
+                copy.recovering = dataSource instanceof Recovery recovery ? recovery : null;
             });
         }
 
@@ -347,8 +350,8 @@ public record EnsembleStatus(
         }
 
         /** Records the response to a rollback request. */
-        public Memory answered(RollbackStatus answer) {
-            return with(copy -> copy.rollback = answer).handledRestore(answer.request());
+        public Memory answered(RollbackStatus response) {
+            return with(copy -> copy.rollback = response).handledRestore(response.request());
         }
 
         /** Updates the status of the rollback in progress, if there is one. */
@@ -366,8 +369,8 @@ public record EnsembleStatus(
             return with(copy -> copy.rebalance = attempt);
         }
 
-        public Memory withLostVolumes(List<LostVolume> lost) {
-            return with(copy -> copy.lostVolumes = lost);
+        public Memory withLostVolumes(List<LostVolume> newLostVolumes) {
+            return with(copy -> copy.lostVolumes = newLostVolumes);
         }
 
         public Memory withPendingTemplate(String digest) {
@@ -539,9 +542,9 @@ public record EnsembleStatus(
     /**
      * The source of the spec.
      *
-     * @param state Synced, Held (the file is invalid, the last good spec is enforced), RemovalPending (the file is
-     *     gone, and the user must confirm the removal), Orphaned (the file is gone) or Removed (the ensemble is being
-     *     deleted)
+     * @param state Synced, Held (the file is invalid, the last good spec is enforced), RemovalPending (the file was
+     *     deleted, and the user must confirm the removal), Orphaned (the file was deleted) or Removed (the ensemble is
+     *     being deleted)
      * @param message what the user should do; null if the state is Synced
      * @param origin the repository, directory and branch, without secrets; null if the spec was accepted by a version
      *     of ensembled that did not record the origin
@@ -585,15 +588,15 @@ public record EnsembleStatus(
         }
 
         /** Returns a copy with a different state and message, and a removal that awaits confirmation. */
-        public SourceStatus with(String newState, String newMessage, PendingRemoval pending) {
-            return new SourceStatus(commit, path, newState, newMessage, origin, installation, pending);
+        public SourceStatus with(String newState, String newMessage, PendingRemoval newRemoval) {
+            return new SourceStatus(commit, path, newState, newMessage, origin, installation, newRemoval);
         }
     }
 
     /**
      * A removal that awaits confirmation.
      *
-     * @param commit the commit that removes the ensemble; the confirmation must name it
+     * @param commit the commit that removes the ensemble; the confirmation must specify this commit
      * @param ensembles the number of ensembles that the commit removes
      * @param deletes whether confirmation deletes the ensemble; otherwise it is orphaned and keeps running
      */

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
  *
  * @param fingerprint identifies the running instances that the test covers
  * @param since the time of the first failure for these instances
- * @param member the member through which the test last failed
+ * @param member the member on which the test last failed
  * @param refused whether the server rejected the request, as opposed to not responding
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

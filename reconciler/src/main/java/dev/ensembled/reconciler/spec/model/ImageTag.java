@@ -32,7 +32,9 @@ public record ImageTag(String text) {
 
     /** Whether the tag names a ZooKeeper version other than the given version, which may have a vendor suffix. */
     public boolean contradicts(String version) {
-        String numbers = version.replaceFirst("-.*", "") + ".";
-        return version().filter(named -> !numbers.startsWith(named + ".")).isPresent();
+        String versionPrefix = version.replaceFirst("-.*", "") + ".";
+        return version()
+                .filter(tagVersion -> !versionPrefix.startsWith(tagVersion + "."))
+                .isPresent();
     }
 }

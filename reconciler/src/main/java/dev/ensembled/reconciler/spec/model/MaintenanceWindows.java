@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether the maintenance windows of a spec are open. Pure and thread-safe.
+ * Determines whether a spec's maintenance windows are open. The class is stateless and thread-safe.
  *
  * <p>A window opens whenever its cron expression fires in its time zone. The duration is elapsed time, so clock changes
  * do not affect it. If a clock change skips the opening time, the window opens at the change. If the opening time
@@ -27,15 +27,15 @@ public final class MaintenanceWindows {
         if (windows.stream().anyMatch(window -> isOpen(window, now))) {
             return Optional.empty();
         }
-        return windows.stream().map(window -> opensAfter(window, now)).min(Instant::compareTo);
+        return windows.stream().map(window -> findNextOpening(window, now)).min(Instant::compareTo);
     }
 
     /** A window is open if its first opening after {@code now - duration} is not in the future. */
     private static boolean isOpen(Window window, Instant now) {
-        return !opensAfter(window, now.minus(window.duration())).isAfter(now);
+        return !findNextOpening(window, now.minus(window.duration())).isAfter(now);
     }
 
-    private static Instant opensAfter(Window window, Instant time) {
+    private static Instant findNextOpening(Window window, Instant time) {
         if (!ZoneId.getAvailableZoneIds().contains(window.timeZone())) {
             throw new IllegalArgumentException("unknown time zone: " + window.timeZone());
         }

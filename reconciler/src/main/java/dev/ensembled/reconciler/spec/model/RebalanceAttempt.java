@@ -5,7 +5,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 /**
- * An eviction to spread the voters. It is recorded in advance, so that no daemon repeats an eviction that did not help.
+ * A pod eviction that is meant to rebalance the voters. The attempt is recorded in advance, so that no daemon repeats
+ * an eviction that did not help.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)

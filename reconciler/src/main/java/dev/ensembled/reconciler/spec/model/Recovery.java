@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A restore from the volumes of a member that still has its data. The survivor is first copied to the other members,
- * and then refilled from one of those copies. No volume is read and written at the same time, so a recovery can be
- * interrupted at any point (docs/invariants.md, rule 17).
+ * A restore from the volumes of a member that still has its data. The survivor's data is first copied to the other
+ * members, and then restored from one of those copies. No volume is read and written at the same time, so a recovery
+ * can be interrupted at any point (docs/invariants.md, rule 17).
  *
  * @param survivor the member that the user chose
- * @param copy the member from which the survivor is refilled; null until all other members have the data
+ * @param copy the member from which the survivor is restored; null until all other members have the data
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,7 +29,7 @@ public record Recovery(
     public static Optional<Recovery> requested(String value) {
         return Optional.of(REQUEST.matcher(value))
                 .filter(Matcher::matches)
-                .map(matched -> new Recovery(Integer.valueOf(matched.group(1)), null));
+                .map(matcher -> new Recovery(Integer.valueOf(matcher.group(1)), null));
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.ensembled.reconciler.spec.model;
 
 /**
- * The part of an ensemble that is needed to report its state to users. The daemon has the whole spec as well, in a
- * {@link StoredEnsemble}. The CLI omits the spec, because it must also show stored resources whose spec is invalid.
+ * The part of an ensemble that is needed to report its state to users. The daemon also has the full spec, in a {@link
+ * StoredEnsemble}. The CLI omits the spec, because it must also show stored resources whose spec is invalid.
  */
 public interface ReportedEnsemble {
     EnsembleId id();

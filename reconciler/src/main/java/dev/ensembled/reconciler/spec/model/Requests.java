@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param paused free text that says who paused the rollout and why; empty if no request pauses it
  * @param restoredFrom the ensemble, as {@code NAMESPACE/NAME}, whose volumes were restored here; this ensemble takes
  *     over its data
- * @param confirmedRemoval the commit whose removal of the ensemble the user has confirmed
+ * @param confirmedRemoval the commit that removes the ensemble, if the user has confirmed the removal
  * @param backUp a token. While it differs from the last handled token, a backup is due
  * @param restore the backup that should replace the ensemble's lost data, followed by a comma and a token that makes
  *     the request unique. The backup may be replaced by {@value #CANCEL} or a {@linkplain Recovery#request member}. The
@@ -54,20 +54,20 @@ public record Requests(
             RESTORE,
             RESTORE_PATH);
 
-    /** Used instead of a backup name in a {@value #RESTORE} request, cancels the restore in progress. */
+    /** Cancels the restore in progress when it is used as the backup name in a {@value #RESTORE} request. */
     public static final String CANCEL = "cancel";
 
     public static final Requests NONE = named(name -> Optional.empty());
 
     /**
-     * The field manager of the CLI, and of the kubectl commands that ensembled prints. Flux removes every field whose manager's name starts
-     * with "kubectl" from the objects that it applies.
+     * The field manager for the CLI and for the kubectl commands that ensembled prints. When Flux applies an object, it
+     * removes every field whose manager's name starts with "kubectl".
      */
     public static final String FIELD_MANAGER = "ensembled-cli";
 
-    private static final String ENSEMBLE = "[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}";
+    private static final String ENSEMBLE_PATTERN = "[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}";
 
-    private static final int MAX_SHOWN_LENGTH = 200;
+    private static final int MAX_DISPLAY_LENGTH = 200;
 
     /** Creates the requests by looking up each request's value by name. */
     public static Requests named(Function<String, Optional<String>> values) {
@@ -76,7 +76,7 @@ public record Requests(
                 values.apply(APPROVE),
                 values.apply(ACCEPT_LOSS),
                 values.apply(PAUSED).filter(text -> !text.equals("false")),
-                values.apply(RESTORED_FROM).map(String::strip).filter(text -> text.matches(ENSEMBLE)),
+                values.apply(RESTORED_FROM).map(String::strip).filter(text -> text.matches(ENSEMBLE_PATTERN)),
                 values.apply(CONFIRM_REMOVAL),
                 values.apply(BACK_UP),
                 values.apply(RESTORE),
@@ -85,15 +85,15 @@ public record Requests(
 
     /** Returns a copy with one request set to the given value. */
     public Requests with(String request, String value) {
-        return named(name -> name.equals(request) ? Optional.of(value) : value(name));
+        return named(name -> name.equals(request) ? Optional.of(value) : valueOf(name));
     }
 
     /** Returns a copy without the given request. */
     public Requests without(String request) {
-        return named(name -> name.equals(request) ? Optional.empty() : value(name));
+        return named(name -> name.equals(request) ? Optional.empty() : valueOf(name));
     }
 
-    private Optional<String> value(String request) {
+    private Optional<String> valueOf(String request) {
         return switch (request) {
             case RECONCILE_NOW -> reconcileNow;
             case APPROVE -> approval;
@@ -127,11 +127,11 @@ public record Requests(
     /** Describes the pause request as a clause for a message; empty if there is no such request. */
     public Optional<String> pause() {
         return paused.map(text -> "the annotation ensembled.dev/paused is set"
-                + (text.equals("true") ? "" : " (" + shortened(SafeText.of(text)) + ")"));
+                + (text.equals("true") ? "" : " (" + truncate(SafeText.of(text)) + ")"));
     }
 
-    private static String shortened(String text) {
-        return text.length() > MAX_SHOWN_LENGTH ? text.substring(0, MAX_SHOWN_LENGTH) + "..." : text;
+    private static String truncate(String text) {
+        return text.length() > MAX_DISPLAY_LENGTH ? text.substring(0, MAX_DISPLAY_LENGTH) + "..." : text;
     }
 
     /**
@@ -139,20 +139,20 @@ public record Requests(
      *
      * @param generation the spec's generation. A token such as {@code 7:1766491200} applies only to generation 7, so it
      *     has no effect on a later push
-     * @param handled the last handled token; null if there is none
+     * @param handledToken the last handled token; null if there is none
      */
-    public boolean hasPendingReconcileNow(long generation, String handled) {
+    public boolean hasPendingReconcileNow(long generation, String handledToken) {
         return reconcileNow
-                .filter(token -> !token.equals(handled))
+                .filter(token -> !token.equals(handledToken))
                 .filter(token -> !token.matches("\\d+:.*") || token.startsWith(generation + ":"))
                 .isPresent();
     }
 
-    /** Whether a step on a member is approved for a generation of the spec. */
+    /** Whether a step on a member is approved for a spec generation. */
     public boolean approves(long generation, int member, boolean leader) {
         return approval.map(text -> text.strip().split(":", 2))
                 .filter(parts -> parts[0].strip().equals(Long.toString(generation)))
-                .filter(parts -> parts.length == 1 || listsMember(parts[1], member, leader))
+                .filter(parts -> parts.length == 1 || containsMember(parts[1], member, leader))
                 .isPresent();
     }
 
@@ -161,10 +161,10 @@ public record Requests(
         return approves(generation, -1, false);
     }
 
-    private static boolean listsMember(String list, int member, boolean leader) {
+    private static boolean containsMember(String list, int member, boolean leader) {
         for (String name : list.split(",", -1)) {
-            String word = name.strip();
-            if (word.equals("all") || word.equals(Integer.toString(member)) || (leader && word.equals("leader"))) {
+            String entry = name.strip();
+            if (entry.equals("all") || entry.equals(Integer.toString(member)) || (leader && entry.equals("leader"))) {
                 return true;
             }
         }

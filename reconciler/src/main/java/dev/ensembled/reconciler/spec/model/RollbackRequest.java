@@ -17,7 +17,7 @@ import java.util.Optional;
 public record RollbackRequest(Instant backup, String servers, Instant made) {
     private static final String PREFIX = "roll-back,";
 
-    /** Whether a value asks for a rollback, well-formed or not. */
+    /** Whether a value is a rollback request, even a malformed one. */
     public static boolean isRollbackRequested(String value) {
         return value.startsWith(PREFIX);
     }

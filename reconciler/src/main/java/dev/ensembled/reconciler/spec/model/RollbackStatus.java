@@ -28,7 +28,7 @@ public record RollbackStatus(
         return new RollbackStatus(request, since, to, undo, true, null);
     }
 
-    public RollbackStatus failed(String why) {
-        return new RollbackStatus(request, since, to, undo, null, why);
+    public RollbackStatus failed(String reason) {
+        return new RollbackStatus(request, since, to, undo, null, reason);
     }
 }

@@ -29,8 +29,8 @@ import java.util.stream.StreamSupport;
 public record SpecChange(String path, Optional<String> before, Optional<String> after) {
     public static final String HIDDEN = "(hidden)";
 
-    /** Also serializes default values, which the stored spec omits. */
-    private static final ObjectMapper WITH_DEFAULTS = JsonMapper.builder()
+    /** A mapper that also serializes default values, which the stored spec omits. */
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
             .annotationIntrospector(new JacksonAnnotationIntrospector() {
                 private static final long serialVersionUID = 1;
 
@@ -42,51 +42,53 @@ public record SpecChange(String path, Optional<String> before, Optional<String> 
             .build();
 
     private static final Pattern SECRET_NAME = Pattern.compile("password|passwd|secret|token|credential");
-    private static final Pattern VARIABLE = Pattern.compile("\\.env\\[[^]]*]\\.value$");
+    private static final Pattern ENV_VALUE_PATH = Pattern.compile("\\.env\\[[^]]*]\\.value$");
     private static final Pattern SECRET_PROPERTY = Pattern.compile(
             "(-D[^=\\s]*(?:password|passwd|secret|token|credential)[^=\\s]*=)\\S+", Pattern.CASE_INSENSITIVE);
 
-    /** Returns the fields that differ, sorted by path. Spelling out a default value is not a change. */
+    /**
+     * Returns the fields that differ, sorted by path. Explicitly setting a field to its default does not count as a
+     * change.
+     */
     public static List<SpecChange> between(EnsembleSpec before, EnsembleSpec after) {
-        SortedMap<String, String> oldValues = values(before);
-        SortedMap<String, String> newValues = values(after);
+        SortedMap<String, String> oldValues = flatten(before);
+        SortedMap<String, String> newValues = flatten(after);
         TreeSet<String> paths = new TreeSet<>(oldValues.keySet());
         paths.addAll(newValues.keySet());
         return paths.stream()
                 .filter(path -> !Objects.equals(oldValues.get(path), newValues.get(path)))
-                .map(path ->
-                        new SpecChange(path, redacted(path, oldValues.get(path)), redacted(path, newValues.get(path))))
+                .map(path -> new SpecChange(path, redact(path, oldValues.get(path)), redact(path, newValues.get(path))))
                 .toList();
     }
 
-    private static Optional<String> redacted(String path, String value) {
-        boolean secret = VARIABLE.matcher(path).find()
+    private static Optional<String> redact(String path, String value) {
+        boolean isSecret = ENV_VALUE_PATH.matcher(path).find()
                 || SECRET_NAME.matcher(path.toLowerCase(Locale.ROOT)).find();
         return Optional.ofNullable(value)
-                .map(text -> secret ? HIDDEN : SECRET_PROPERTY.matcher(text).replaceAll("$1" + HIDDEN));
+                .map(text -> isSecret ? HIDDEN : SECRET_PROPERTY.matcher(text).replaceAll("$1" + HIDDEN));
     }
 
-    private static SortedMap<String, String> values(EnsembleSpec spec) {
+    private static SortedMap<String, String> flatten(EnsembleSpec spec) {
         SortedMap<String, String> values = new TreeMap<>();
-        collect("", WITH_DEFAULTS.valueToTree(spec), values);
+        collectValues("", MAPPER.valueToTree(spec), values);
         return values;
     }
 
-    private static void collect(String path, JsonNode node, SortedMap<String, String> values) {
+    private static void collectValues(String path, JsonNode node, SortedMap<String, String> values) {
         if (node.isObject()) {
             node.properties()
-                    .forEach(field -> collect(
+                    .forEach(field -> collectValues(
                             path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue(), values));
         } else if (node.isArray() && elements(node).allMatch(JsonNode::isValueNode)) {
             if (!node.isEmpty()) {
                 values.put(path, elements(node).map(JsonNode::asText).collect(Collectors.joining(" ")));
             }
         } else if (node.isArray()) {
-            boolean named =
+            boolean hasNamedElements =
                     elements(node).allMatch(element -> element.path("name").isTextual());
             for (int index = 0; index < node.size(); index++) {
-                String element = named ? node.get(index).path("name").asText() : String.valueOf(index);
-                collect(path + "[" + element + "]", node.get(index), values);
+                String element = hasNamedElements ? node.get(index).path("name").asText() : String.valueOf(index);
+                collectValues(path + "[" + element + "]", node.get(index), values);
             }
         } else if (!node.isNull()) {
             values.put(path, node.asText());

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * An ensemble in the store: the accepted spec and the data that is stored with it.
  *
- * @param generation increases with each change of the spec
+ * @param generation increases with each spec change
  * @param source the source from which the spec was accepted. Empty if the spec did not come from one of ensembled's Git
  *     sources; such an ensemble is never held, orphaned or removed
  * @param edited whether the stored spec was modified after its source wrote it

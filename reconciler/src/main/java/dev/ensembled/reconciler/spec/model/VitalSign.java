@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The risks that can be detected in a running ensemble before it fails. Each sign has a condition, which is in the
- * status only while there is a finding. Every output that reports findings iterates over this enum, so a new sign
+ * The risks that can be detected in a running ensemble before it fails. Each sign has a condition, which appears in the
+ * status only while the risk is present. Every output that reports findings iterates over this enum, so a new sign
  * appears in all of them.
  *
  * <p>Causes are listed before their effects: a slow disk also causes elections and a backlog.

@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.io.IOException;
 
 /**
- * Loads Jackson's model of pods only when a spec has a pod template. That model has hundreds of classes, and loading
- * them takes much of the time of a command that reads a single file.
+ * Defers loading the pod model until a spec actually has a pod template. The model has hundreds of classes, and loading
+ * them would noticeably slow down a command that reads a single file.
  */
 final class WhenPresent extends JsonDeserializer<PodTemplateSpec> {
     @Override

@@ -55,7 +55,7 @@ import java.util.Objects;
                 + " || !has(self.status) || !has(self.status.volumes) || !has(self.status.volumes.data)"
                 + " || quantity(self.spec.storage.size).compareTo(quantity(self.status.volumes.data)) >= 0",
         fieldPath = ".spec.storage.size",
-        message = ZooKeeperEnsemble.SIZE_OF_VOLUMES)
+        message = ZooKeeperEnsemble.VOLUME_SIZE_MESSAGE)
 @ValidationRule(
         value = "!has(self.spec.storage.log) || !has(oldSelf.spec.storage.log)"
                 + " || quantity(self.spec.storage.log.size).compareTo(quantity(oldSelf.spec.storage.log.size)) >= 0"
@@ -63,7 +63,7 @@ import java.util.Objects;
                 + " || !has(self.status) || !has(self.status.volumes) || !has(self.status.volumes.log)"
                 + " || quantity(self.spec.storage.log.size).compareTo(quantity(self.status.volumes.log)) >= 0",
         fieldPath = ".spec.storage.log.size",
-        message = ZooKeeperEnsemble.SIZE_OF_VOLUMES)
+        message = ZooKeeperEnsemble.VOLUME_SIZE_MESSAGE)
 @ValidationRule(
         value = "has(self.spec.storage.storageClassName) == has(oldSelf.spec.storage.storageClassName)"
                 + " && (!has(self.spec.storage.storageClassName)"
@@ -71,7 +71,7 @@ import java.util.Objects;
                 + " || (has(self.spec.storage.storageClassName) && self.spec.storage.replacement == 'Rolling')"
                 + " || !has(self.status) || !has(self.status.volumes) || !has(self.status.volumes.data)",
         fieldPath = ".spec.storage.storageClassName",
-        message = ZooKeeperEnsemble.CLASS_OF_VOLUMES)
+        message = ZooKeeperEnsemble.STORAGE_CLASS_MESSAGE)
 @ValidationRule(
         value = "!has(self.spec.storage.log) || !has(oldSelf.spec.storage.log)"
                 + " || has(self.spec.storage.log.storageClassName) == has(oldSelf.spec.storage.log.storageClassName)"
@@ -80,7 +80,7 @@ import java.util.Objects;
                 + " || (has(self.spec.storage.log.storageClassName) && self.spec.storage.replacement == 'Rolling')"
                 + " || !has(self.status) || !has(self.status.volumes) || !has(self.status.volumes.log)",
         fieldPath = ".spec.storage.log.storageClassName",
-        message = ZooKeeperEnsemble.CLASS_OF_VOLUMES)
+        message = ZooKeeperEnsemble.STORAGE_CLASS_MESSAGE)
 public class ZooKeeperEnsemble implements HasMetadata, Namespaced {
     public static final String GROUP = "ensembled.dev";
     public static final String VERSION = "v1beta1";
@@ -97,9 +97,9 @@ public class ZooKeeperEnsemble implements HasMetadata, Namespaced {
 
     public static final String KIND = "ZooKeeperEnsemble";
 
-    static final String SIZE_OF_VOLUMES =
+    static final String VOLUME_SIZE_MESSAGE =
             "must not be less than before: volumes cannot shrink, and only storage.replacement: Rolling replaces them";
-    static final String CLASS_OF_VOLUMES =
+    static final String STORAGE_CLASS_MESSAGE =
             "storageClassName cannot change while the volumes exist: replacement: Rolling gives the servers other volumes";
 
     private static final long serialVersionUID = 1;

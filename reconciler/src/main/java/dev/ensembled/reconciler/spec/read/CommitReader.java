@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads successive commits, and parses only the files whose content has changed. An interrupted read keeps what it has
- * parsed, so the next call continues from there. Not thread-safe.
+ * Reads successive commits, and parses only the files whose content has changed. An interrupted read keeps the parsed
+ * files, so the next call resumes where it stopped. This class is not thread-safe.
  */
 public final class CommitReader {
-    /** The maximum per daemon. Each ensemble costs memory, and requests to its servers. */
+    /** The maximum number of ensembles per daemon. Each ensemble uses memory and adds requests to ZooKeeper servers. */
     public static final int MAX_ENSEMBLES = 2_000;
 
     /** The maximum number of documents that name an ensemble, valid or not. */
@@ -29,7 +29,7 @@ public final class CommitReader {
      */
     public static final int MAX_SPEC_CHARACTERS = 8 * 1024 * 1024;
 
-    /** The limits, for messages. */
+    /** A description of the limits for error messages. */
     public static final String LIMITS = "more than " + MAX_ENSEMBLES + " ensembles, " + MAX_DOCUMENTS
             + " documents that define one, or " + MAX_SPEC_CHARACTERS / (1024 * 1024)
             + " MiB of files that define ensembles";
@@ -49,7 +49,7 @@ public final class CommitReader {
     public record Interrupted() implements Result {}
 
     /**
-     * The commit defines more than one daemon can keep in memory.
+     * The commit is too large for one daemon to keep in memory.
      *
      * @param what the limit that the commit exceeds
      */
@@ -67,22 +67,22 @@ public final class CommitReader {
     public Result read(List<SourceFile> files, BooleanSupplier keepReading) {
         List<ParsedFile> parsedFiles = new ArrayList<>();
         Set<String> paths = new HashSet<>();
-        int violations = 0;
+        int violationCount = 0;
         Size size = new Size();
         for (SourceFile file : files) {
             Optional<ParsedFile> parsedFile = read(file, keepReading);
             if (parsedFile.isEmpty()) {
                 return new Interrupted();
             }
-            ParsedFile bounded = violations < SpecReader.MAX_VIOLATIONS
+            ParsedFile boundedFile = violationCount < SpecReader.MAX_VIOLATIONS
                     ? parsedFile.get()
                     : truncateViolations(file, parsedFile.get());
-            violations += bounded.violations().size();
-            if (size.exceededBy(file, bounded)) {
+            violationCount += boundedFile.violations().size();
+            if (size.addAndCheckOverflow(file, boundedFile)) {
                 cache.clear();
                 return new TooLarge(LIMITS);
             }
-            parsedFiles.add(bounded);
+            parsedFiles.add(boundedFile);
             paths.add(file.path());
         }
         cache.keySet().retainAll(paths);
@@ -95,22 +95,22 @@ public final class CommitReader {
         private int ensembles;
         private long characters;
 
-        boolean exceededBy(SourceFile file, ParsedFile parsedFile) {
-            long valid = parsedFile.named().stream()
+        boolean addAndCheckOverflow(SourceFile file, ParsedFile parsedFile) {
+            long validCount = parsedFile.named().stream()
                     .filter(document -> document.resource().isPresent())
                     .count();
             documents += parsedFile.named().size();
-            ensembles += (int) valid;
-            characters += valid == 0 ? 0 : file.text().length();
+            ensembles += (int) validCount;
+            characters += validCount == 0 ? 0 : file.text().length();
             return documents > MAX_DOCUMENTS || ensembles > MAX_ENSEMBLES || characters > MAX_SPEC_CHARACTERS;
         }
     }
 
     private Optional<ParsedFile> read(SourceFile file, BooleanSupplier keepReading) {
         String digest = digest(file);
-        CachedFile cached = cache.get(file.path());
-        if (cached != null && cached.digest().equals(digest)) {
-            return Optional.of(cached.parsedFile());
+        CachedFile cachedFile = cache.get(file.path());
+        if (cachedFile != null && cachedFile.digest().equals(digest)) {
+            return Optional.of(cachedFile.parsedFile());
         }
         if (!keepReading.getAsBoolean()) {
             return Optional.empty();
@@ -122,9 +122,9 @@ public final class CommitReader {
 
     /** Keeps only a file's first violation, in the cache too, because memory use grows with the number of files. */
     private ParsedFile truncateViolations(SourceFile file, ParsedFile parsedFile) {
-        ParsedFile shorter = parsedFile.withFirstViolation();
-        cache.computeIfPresent(file.path(), (path, cached) -> new CachedFile(cached.digest(), shorter));
-        return shorter;
+        ParsedFile truncatedFile = parsedFile.withFirstViolation();
+        cache.computeIfPresent(file.path(), (path, cachedFile) -> new CachedFile(cachedFile.digest(), truncatedFile));
+        return truncatedFile;
     }
 
     private static String digest(SourceFile file) {

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /**
  * Predicts whether the Git source will reject a whole commit because its files do not fit into memory.
  *
- * <p>The source reads the files below one directory. A command that reads a working tree does not know that directory,
- * only that it contains all ensembles. Rejection is therefore certain if even the ensembles' deepest common directory
- * exceeds the limits.
+ * <p>The source reads the files below one directory. A command that reads a working tree does not know which directory
+ * that is, but the directory must contain all ensembles. Rejection is therefore certain if even the ensembles' deepest
+ * common directory exceeds the limits.
  */
 public final class CommitSize {
     /** The maximum number of YAML files below the directory that the source reads. */
@@ -29,7 +29,7 @@ public final class CommitSize {
 
     private final List<SourceFile> files;
     private final Set<String> ensemblePaths;
-    private final int ensembles;
+    private final int ensembleCount;
 
     /**
      * The ensembles' common directory, with a trailing slash unless it is the root; empty if there are no ensembles.
@@ -38,14 +38,14 @@ public final class CommitSize {
 
     public CommitSize(List<SourceFile> files, ParsedCommit parsed) {
         this.files = files;
-        this.ensembles = parsed.ensembles().size();
+        this.ensembleCount = parsed.ensembles().size();
         this.ensemblePaths = parsed.ensembles().stream().map(Found::path).collect(Collectors.toSet());
         this.directory = Stream.concat(ensemblePaths.stream(), parsed.invalidPaths().stream())
                 .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
-                .reduce(CommitSize::common);
+                .reduce(CommitSize::findCommonDirectory);
     }
 
-    private static String common(String first, String second) {
+    private static String findCommonDirectory(String first, String second) {
         int prefixLength = 0;
         while (prefixLength < Math.min(first.length(), second.length())
                 && first.charAt(prefixLength) == second.charAt(prefixLength)) {
@@ -56,38 +56,38 @@ public final class CommitSize {
 
     /** Returns a violation if the commit is rejected regardless of which directory the source reads. */
     public Optional<Violation> refusal() {
-        if (ensembles > CommitReader.MAX_ENSEMBLES
-                || characters(file -> ensemblePaths.contains(file.path())) > CommitReader.MAX_SPEC_CHARACTERS) {
-            return Optional.of(violation("the daemon accepts no commit with " + CommitReader.LIMITS
+        if (ensembleCount > CommitReader.MAX_ENSEMBLES
+                || countCharacters(file -> ensemblePaths.contains(file.path())) > CommitReader.MAX_SPEC_CHARACTERS) {
+            return Optional.of(createViolation("the daemon accepts no commit with " + CommitReader.LIMITS
                     + ": divide them among several repositories or directories, each with its own daemon"));
         }
         return directory
-                .filter(common -> exceedsLimits(file -> file.path().startsWith(common)))
-                .map(common ->
-                        violation(LIMIT_MESSAGE + ": move the ensembles into a directory that contains only specs"));
+                .filter(commonDirectory -> exceedsLimits(file -> file.path().startsWith(commonDirectory)))
+                .map(commonDirectory -> createViolation(
+                        LIMIT_MESSAGE + ": move the ensembles into a directory that contains only specs"));
     }
 
     /** No single file is at fault. Tools need a file to show a violation, so it is attached to the first file. */
-    private Violation violation(String message) {
+    private Violation createViolation(String message) {
         return new Violation(files.get(0).path(), 1, 1, "", message);
     }
 
     /** Returns a warning if the commit is only accepted when the source follows a narrow enough directory. */
     public Optional<Violation> condition() {
         return directory
-                .filter(common -> refusal().isEmpty() && exceedsLimits(file -> true))
-                .map(common ->
-                        violation(LIMIT_MESSAGE + ": it must follow a directory that contains only specs, such as "
-                                + common.substring(0, common.length() - 1)));
+                .filter(commonDirectory -> refusal().isEmpty() && exceedsLimits(file -> true))
+                .map(commonDirectory -> createViolation(
+                        LIMIT_MESSAGE + ": it must follow a directory that contains only specs, such as "
+                                + commonDirectory.substring(0, commonDirectory.length() - 1)));
     }
 
-    private boolean exceedsLimits(Predicate<SourceFile> included) {
-        return files.stream().filter(included).count() > MAX_FILES || characters(included) > MAX_CHARACTERS;
+    private boolean exceedsLimits(Predicate<SourceFile> filter) {
+        return files.stream().filter(filter).count() > MAX_FILES || countCharacters(filter) > MAX_CHARACTERS;
     }
 
-    private long characters(Predicate<SourceFile> included) {
+    private long countCharacters(Predicate<SourceFile> filter) {
         return files.stream()
-                .filter(included)
+                .filter(filter)
                 .mapToLong(file -> file.text().length())
                 .sum();
     }

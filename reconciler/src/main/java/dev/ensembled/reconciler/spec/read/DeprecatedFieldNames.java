@@ -25,11 +25,11 @@ public final class DeprecatedFieldNames {
      * Returns the document with current field names, and warns about each deprecated name. If both names are set, the
      * deprecated name is left to be reported as an unknown field.
      */
-    static Mapping replaced(Mapping root, Findings findings) {
-        return replaced(root, "", findings);
+    static Mapping replaceNames(Mapping root, Findings findings) {
+        return replaceNames(root, "", findings);
     }
 
-    private static Mapping replaced(Mapping mapping, String prefix, Findings findings) {
+    private static Mapping replaceNames(Mapping mapping, String prefix, Findings findings) {
         Map<String, Field> fields = new LinkedHashMap<>();
         mapping.fields().forEach((key, field) -> {
             String path = prefix + key;
@@ -37,9 +37,9 @@ public final class DeprecatedFieldNames {
             if (!name.equals(key) && !mapping.fields().containsKey(name)) {
                 findings.note(field.key(), path, "is the deprecated name of " + prefix + name + ": rename it");
                 fields.put(name, field);
-            } else if (field.value() instanceof Mapping nested
+            } else if (field.value() instanceof Mapping nestedMapping
                     && CURRENT_NAMES.keySet().stream().anyMatch(oldPath -> oldPath.startsWith(path + "."))) {
-                fields.put(key, new Field(field.key(), replaced(nested, path + ".", findings)));
+                fields.put(key, new Field(field.key(), replaceNames(nestedMapping, path + ".", findings)));
             } else {
                 fields.put(key, field);
             }

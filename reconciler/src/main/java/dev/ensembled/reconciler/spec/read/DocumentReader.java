@@ -55,43 +55,43 @@ final class DocumentReader {
 
     DocumentReader(String defaultNamespace, Policy policy, Mirror mirror) {
         this.schema = EnsembleSchema.spec();
-        this.rules = SpecRules.all(policy);
+        this.rules = SpecRules.createAll(policy);
         this.defaultNamespace = defaultNamespace;
         this.policy = policy;
         this.mirror = mirror;
     }
 
     /**
-     * Returns the ensembles in a document; none if the document is empty or of a different kind. Only ensemble
-     * documents can have violations, because repositories also contain files for other tools.
+     * Returns the ensembles in a document. The list is empty if the document is empty or of a different kind. Only
+     * ensemble documents can have violations, because repositories also contain files for other tools.
      */
     List<Result> read(YamlDocument document, Findings findings) {
         Optional<YamlNode> root = document.root().filter(node -> !isNull(node));
         Optional<Mapping> mapping = root.filter(Mapping.class::isInstance).map(Mapping.class::cast);
-        boolean ensembleKind = mapping.filter(DocumentReader::isOurs).isPresent();
-        if (ensembleKind || (!document.problems().isEmpty() && KindDetector.isOurs(document.text()))) {
+        boolean hasEnsembleKind = mapping.filter(DocumentReader::isEnsemble).isPresent();
+        if (hasEnsembleKind || (!document.problems().isEmpty() && KindDetector.declaresEnsemble(document.text()))) {
             int violationsBefore = findings.count();
             document.problems()
                     .forEach(problem -> findings.violation(problem.location(), problem.path(), problem.message()));
-            return ensembleKind && document.complete()
+            return hasEnsembleKind && document.complete()
                     ? List.of(readEnsemble(mapping.get(), findings, violationsBefore))
-                    : mapping.map(this::nameOnly).stream().toList();
+                    : mapping.map(this::toNameOnlyResult).stream().toList();
         }
-        List<Mapping> listed = root.stream()
-                .flatMap(DocumentReader::items)
-                .filter(DocumentReader::isOurs)
+        List<Mapping> listItems = root.stream()
+                .flatMap(DocumentReader::streamListItems)
+                .filter(DocumentReader::isEnsemble)
                 .toList();
-        if (listed.isEmpty()) {
+        if (listItems.isEmpty()) {
             noteIgnored(document, findings);
         }
-        return listed.stream().map(item -> rejectListItem(item, findings)).toList();
+        return listItems.stream().map(item -> rejectListItem(item, findings)).toList();
     }
 
     private static boolean isNull(YamlNode node) {
         return node instanceof Scalar scalar && scalar.kind() == YamlNode.ScalarKind.NULL;
     }
 
-    private static boolean isOurs(Mapping root) {
+    private static boolean isEnsemble(Mapping root) {
         String kind = root.scalar("kind").map(Scalar::text).orElse("");
         return root.scalar("apiVersion")
                         .filter(version -> version.text().startsWith(ZooKeeperEnsemble.GROUP + "/"))
@@ -100,17 +100,17 @@ final class DocumentReader {
     }
 
     /** The result for an unusable document, which contributes only its name. */
-    private Result nameOnly(Mapping root) {
+    private Result toNameOnlyResult(Mapping root) {
         return new Result(
-                id(root),
-                location(root),
+                readId(root),
+                findNameLocation(root),
                 Optional.empty(),
                 List.of(),
-                namespace(root).isEmpty());
+                readNamespace(root).isEmpty());
     }
 
     /** The items of a list of resources, written as {@code kind: List} or as a YAML list. */
-    private static Stream<Mapping> items(YamlNode root) {
+    private static Stream<Mapping> streamListItems(YamlNode root) {
         List<YamlNode> items = List.of();
         if (root instanceof Sequence sequence) {
             items = sequence.items();
@@ -126,7 +126,7 @@ final class DocumentReader {
     private Result rejectListItem(Mapping item, Findings findings) {
         findings.violation(
                 item.location(), "", "an ensemble in a list is not supported: write it as a separate document");
-        return nameOnly(item);
+        return toNameOnlyResult(item);
     }
 
     private static void noteIgnored(YamlDocument document, Findings findings) {
@@ -149,11 +149,11 @@ final class DocumentReader {
         }
     }
 
-    private Result readEnsemble(Mapping original, Findings findings, int violationsBefore) {
-        int notes = findings.notes().size();
-        Mapping root = DeprecatedFieldNames.replaced(original, findings);
-        expect(root, "apiVersion", API_VERSIONS, findings);
-        expect(root, "kind", List.of(ZooKeeperEnsemble.KIND), findings);
+    private Result readEnsemble(Mapping originalRoot, Findings findings, int violationsBefore) {
+        int notesBefore = findings.notes().size();
+        Mapping root = DeprecatedFieldNames.replaceNames(originalRoot, findings);
+        requireOneOf(root, "apiVersion", API_VERSIONS, findings);
+        requireOneOf(root, "kind", List.of(ZooKeeperEnsemble.KIND), findings);
         root.fields().forEach((key, field) -> {
             if (key.equals("status")) {
                 findings.violation(field.key(), key, "is written by ensembled and not allowed in a file: remove it");
@@ -164,17 +164,17 @@ final class DocumentReader {
         new MetadataRule(policy, findings).check(root, defaultNamespace);
         checkSpec(root, findings);
         explainInvisibleCharacters(root, "", findings);
-        Optional<EnsembleId> id = id(root);
+        Optional<EnsembleId> id = readId(root);
         Optional<ZooKeeperEnsemble> resource = findings.count() == violationsBefore
                 ? id.flatMap(name -> bind(root, name, findings))
                 : Optional.empty();
-        List<Violation> all = findings.notes();
+        List<Violation> allNotes = findings.notes();
         return new Result(
                 id,
-                location(root),
+                findNameLocation(root),
                 resource,
-                all.subList(notes, all.size()),
-                namespace(root).isEmpty());
+                allNotes.subList(notesBefore, allNotes.size()),
+                readNamespace(root).isEmpty());
     }
 
     /** Explains violations in values that look right but contain an invisible character. */
@@ -193,16 +193,16 @@ final class DocumentReader {
     }
 
     /** Truncates the path, so that a long key is not copied for every value below it. */
-    private static String childPath(String path, String step) {
-        String whole = path + step;
-        return whole.substring(0, Math.min(whole.length(), MAX_PATH_LENGTH));
+    private static String childPath(String path, String segment) {
+        String fullPath = path + segment;
+        return fullPath.substring(0, Math.min(fullPath.length(), MAX_PATH_LENGTH));
     }
 
     /** Requires one of the given values. The error message suggests only the first. */
-    private static void expect(Mapping root, String field, List<String> values, Findings findings) {
-        Optional<YamlNode> found = root.find(field);
-        if (found.isEmpty() || !(found.get() instanceof Scalar scalar && values.contains(scalar.text()))) {
-            findings.violation(found.orElse(root).location(), field, "must be " + values.get(0));
+    private static void requireOneOf(Mapping root, String field, List<String> values, Findings findings) {
+        Optional<YamlNode> valueNode = root.find(field);
+        if (valueNode.isEmpty() || !(valueNode.get() instanceof Scalar scalar && values.contains(scalar.text()))) {
+            findings.violation(valueNode.orElse(root).location(), field, "must be " + values.get(0));
         }
     }
 
@@ -219,16 +219,16 @@ final class DocumentReader {
         }
     }
 
-    private Optional<EnsembleId> id(Mapping root) {
-        String namespace = namespace(root).orElse(defaultNamespace);
+    private Optional<EnsembleId> readId(Mapping root) {
+        String namespace = readNamespace(root).orElse(defaultNamespace);
         return root.scalar("metadata", "name").map(name -> new EnsembleId(namespace, name.text()));
     }
 
-    private static Optional<String> namespace(Mapping root) {
+    private static Optional<String> readNamespace(Mapping root) {
         return root.scalar("metadata", "namespace").map(Scalar::text);
     }
 
-    private static Location location(Mapping root) {
+    private static Location findNameLocation(Mapping root) {
         return root.scalar("metadata", "name").map(Scalar::location).orElse(root.location());
     }
 

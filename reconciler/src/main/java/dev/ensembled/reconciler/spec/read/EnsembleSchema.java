@@ -30,23 +30,23 @@ public final class EnsembleSchema {
      * API version with the same schema.
      */
     public static CustomResourceDefinition definition() {
-        JsonNode tree = tree();
+        JsonNode tree = loadPatchedCrd();
         DeprecatedFieldNames.addTo((ObjectNode) tree.at("/spec/versions/0/schema/openAPIV3Schema"));
         CustomResourceDefinition definition = YAML.convertValue(tree, CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version =
                 definition.getSpec().getVersions().get(0);
         orderColumns(version);
         omitDefaultPriorities(version);
-        CustomResourceDefinitionVersion previous = new CustomResourceDefinitionVersionBuilder(version)
+        CustomResourceDefinitionVersion previousVersion = new CustomResourceDefinitionVersionBuilder(version)
                 .withName(ZooKeeperEnsemble.PREVIOUS_VERSION)
                 .withStorage(false)
                 .build();
-        definition.getSpec().setVersions(List.of(version, previous));
+        definition.getSpec().setVersions(List.of(version, previousVersion));
         return definition;
     }
 
-    /** The patched CRD, before its columns are ordered. */
-    private static JsonNode tree() {
+    /** Loads and patches the CRD, without ordering its columns. */
+    private static JsonNode loadPatchedCrd() {
         try (InputStream in = EnsembleSchema.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException(RESOURCE + " is not on the class path: build with Maven");
@@ -83,6 +83,6 @@ public final class EnsembleSchema {
     /** Delays the extraction until the first spec is read. */
     private static final class Spec {
         private static final FieldSchema SCHEMA =
-                new FieldSchema(tree().at("/spec/versions/0/schema/openAPIV3Schema/properties/spec"));
+                new FieldSchema(loadPatchedCrd().at("/spec/versions/0/schema/openAPIV3Schema/properties/spec"));
     }
 }

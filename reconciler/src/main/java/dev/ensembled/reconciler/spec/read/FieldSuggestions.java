@@ -13,23 +13,23 @@ final class FieldSuggestions {
     private static final String HEAP = "jvm.heap";
     private static final String OPTIONS = "jvm.options";
     private static final String SERVERS = "voters, and spec.observers for servers that do not vote";
-    private static final String CLASS = "storage.storageClassName";
+    private static final String STORAGE_CLASS = "storage.storageClassName";
     private static final String BUDGET = "budget.maxUnavailable";
     private static final String METADATA = "podTemplate.metadata";
     private static final String METRICS = "metrics: {}";
     private static final String CRON = "backup.cron";
-    private static final String KEEP = "backup.keep";
+    private static final String RETENTION = "backup.keep";
     private static final String DESTINATION =
             "backup.destination: the name of one of the daemon's destinations (docs/backups.md#destinations)";
 
     /** Maps the path of an unknown field to the field to use instead. */
-    private static final Map<String, String> PLACES = Map.ofEntries(
+    private static final Map<String, String> REPLACEMENTS = Map.ofEntries(
             entry("annotations", METADATA),
             entry("auth", "credentials.users"),
             entry("backup.bucket", DESTINATION),
             entry("backup.path", DESTINATION),
-            entry("backup.retention", KEEP),
-            entry("backup.retentionPolicy", KEEP),
+            entry("backup.retention", RETENTION),
+            entry("backup.retentionPolicy", RETENTION),
             entry("backup.s3", DESTINATION),
             entry("backup.schedule", CRON),
             entry("backup.storage", DESTINATION),
@@ -67,18 +67,18 @@ final class FieldSuggestions {
             entry("restore.from", "restore.backup"),
             entry("restore.source", "restore.ensemble"),
             entry("restore.time", "restore.backup"),
-            entry("retention", KEEP),
+            entry("retention", RETENTION),
             entry("s3", DESTINATION),
             entry("schedule", CRON),
             entry("servers", SERVERS),
             entry("service.sourceRanges", "service.loadBalancerSourceRanges"),
             entry("serviceType", "service.type"),
             entry("size", SERVERS),
-            entry("storage.class", CLASS),
+            entry("storage.class", STORAGE_CLASS),
             entry("storage.resources", "storage.size"),
-            entry("storage.storageClass", CLASS),
-            entry("storageClass", CLASS),
-            entry("storageClassName", CLASS),
+            entry("storage.storageClass", STORAGE_CLASS),
+            entry("storageClass", STORAGE_CLASS),
+            entry("storageClassName", STORAGE_CLASS),
             entry("users", "credentials.users"),
             entry("volumeClaimTemplates", "storage"));
 
@@ -104,8 +104,8 @@ final class FieldSuggestions {
 
     /** Returns the spec path at which an unknown field belongs; empty if there is no suggestion. */
     static Optional<String> of(String path) {
-        if (PLACES.containsKey(path)) {
-            return Optional.of(PLACES.get(path));
+        if (REPLACEMENTS.containsKey(path)) {
+            return Optional.of(REPLACEMENTS.get(path));
         }
         String name = path.substring(path.lastIndexOf('.') + 1);
         if (POD_FIELDS.contains(name)) {

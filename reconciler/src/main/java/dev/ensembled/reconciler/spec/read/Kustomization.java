@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The changes that a kustomization would make to the files that it lists. ensembled reads ensemble files as they are,
- * so these changes have no effect, which the author needs to be warned about.
+ * The changes that a kustomization would make to the files that it lists. ensembled does not run Kustomize, so these
+ * changes have no effect and produce a warning.
  *
  * @param path the path of the kustomization
  * @param resources the paths of the listed files and directories
@@ -70,29 +70,33 @@ record Kustomization(String path, List<String> resources, Optional<String> names
     }
 
     /** Indexes the kustomizations of a commit by the files and directories that they list. */
-    static Map<String, List<Kustomization>> byResource(List<ParsedFile> files) {
-        Map<String, List<Kustomization>> byResource = new HashMap<>();
+    static Map<String, List<Kustomization>> indexByResource(List<ParsedFile> files) {
+        Map<String, List<Kustomization>> resourceIndex = new HashMap<>();
         files.stream()
                 .flatMap(file -> file.kustomization().stream())
-                .forEach(kustomization -> kustomization.resources().forEach(resource -> byResource
+                .forEach(kustomization -> kustomization.resources().forEach(resource -> resourceIndex
                         .computeIfAbsent(resource, path -> new ArrayList<>())
                         .add(kustomization)));
-        return byResource;
+        return resourceIndex;
     }
 
     /** Returns the warnings for an ensemble whose file, or one of its parent directories, is listed. */
-    static List<Violation> notes(
-            Map<String, List<Kustomization>> byResource, String file, EnsembleId id, DocumentReader.Result ensemble) {
-        Set<Kustomization> listing = new LinkedHashSet<>();
+    static List<Violation> findWarnings(
+            Map<String, List<Kustomization>> resourceIndex,
+            String file,
+            EnsembleId id,
+            DocumentReader.Result ensemble) {
+        Set<Kustomization> kustomizations = new LinkedHashSet<>();
         for (String path = file; !path.isEmpty(); path = path.substring(0, Math.max(0, path.lastIndexOf('/')))) {
-            listing.addAll(byResource.getOrDefault(path, List.of()));
+            kustomizations.addAll(resourceIndex.getOrDefault(path, List.of()));
         }
         Findings findings = new Findings(file);
-        listing.forEach(kustomization -> kustomization.note(id, ensemble.location(), findings));
+        kustomizations.forEach(
+                kustomization -> kustomization.warnAboutIgnoredFields(id, ensemble.location(), findings));
         return findings.notes();
     }
 
-    private void note(EnsembleId id, Location location, Findings findings) {
+    private void warnAboutIgnoredFields(EnsembleId id, Location location, Findings findings) {
         Optional<String> ignoredNamespace = namespace.filter(name -> !name.equals(id.namespace()));
         List<String> fields = new ArrayList<>(transformingFields);
         ignoredNamespace.ifPresent(name -> fields.add(0, "namespace"));

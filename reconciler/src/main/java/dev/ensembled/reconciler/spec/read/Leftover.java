@@ -9,8 +9,8 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * Searches files of any name and kind for leftovers of an ensemble that is no longer defined. A leftover blocks the
- * ensemble's removal, because it may be the same ensemble in a different wrapper. A leftover is either of:
+ * Searches arbitrary files for leftovers of an ensemble that is no longer defined. A leftover blocks the ensemble's
+ * removal, because it may be the same ensemble in a different wrapper. There are two kinds of leftover:
  *
  * <ol>
  *   <li>Text, even in a comment, that mentions our kind ({@link KindDetector}) and either contains the ensemble's name
@@ -26,11 +26,11 @@ public record Leftover(EnsembleId id, String path) {
 
     /** The violation for the first leftover in a file; empty if there is none. */
     public Optional<Violation> in(SearchedFile file) {
-        OptionalInt line = file.lineAbout(id.name());
+        OptionalInt line = file.findMentionLine(id.name());
         if (line.isEmpty()) {
             return file.opaque() ? unseen(file.path()) : Optional.empty();
         }
-        return Optional.of(violation(
+        return Optional.of(createViolation(
                 file.path(),
                 line.getAsInt(),
                 "mentions a " + ZooKeeperEnsemble.KIND + " that may be the ensemble " + id + ", which " + path
@@ -40,11 +40,12 @@ public record Leftover(EnsembleId id, String path) {
     /** The violation for an unreadable file; empty unless its name resembles the ensemble's name or file name. */
     public Optional<Violation> unseen(String file) {
         String name = file.substring(file.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
-        String pathName = path.substring(path.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
-        boolean similar = SpecFileName.isSimilar(name)
-                && (isNamedIn(name) || name.startsWith(SpecFileName.SIMILAR.split(pathName, 2)[0] + "."));
-        return similar
-                ? Optional.of(violation(
+        String originalName = path.substring(path.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
+        boolean hasSimilarName = SpecFileName.isSpecLike(name)
+                && (containsEnsembleName(name)
+                        || name.startsWith(SpecFileName.SPEC_LIKE_EXTENSION.split(originalName, 2)[0] + "."));
+        return hasSimilarName
+                ? Optional.of(createViolation(
                         file,
                         1,
                         "the content cannot be read, and the name resembles " + path + ", which defined the ensemble "
@@ -54,10 +55,10 @@ public record Leftover(EnsembleId id, String path) {
 
     /** The violation for a file or link that has replaced the directory of the ensemble's file. */
     public Violation hiddenBy(String file) {
-        return violation(file, 1, "is no longer a directory, and " + path + " in it defined the ensemble " + id);
+        return createViolation(file, 1, "is no longer a directory, and " + path + " in it defined the ensemble " + id);
     }
 
-    private Violation violation(String file, int line, String problem) {
+    private Violation createViolation(String file, int line, String problem) {
         return new Violation(
                 file,
                 line,
@@ -68,7 +69,7 @@ public record Leftover(EnsembleId id, String path) {
                         + " again; to remove it, also remove this text or file");
     }
 
-    private boolean isNamedIn(String text) {
+    private boolean containsEnsembleName(String text) {
         return Pattern.compile("(?<![A-Za-z0-9-])" + Pattern.quote(id.name()) + "(?![A-Za-z0-9-])")
                 .matcher(text)
                 .find();

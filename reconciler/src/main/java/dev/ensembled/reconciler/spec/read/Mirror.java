@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The registry mirror from which an installation pulls the ZooKeeper image. The mirror is written into each spec as it
- * is read, so plans, approvals and restarts treat a change of mirror like any other spec change.
+ * is read, so plans, approvals and restarts treat a mirror change like any other spec change.
  *
  * @param repository the image repository for specs without {@code image}; empty for Docker Hub
  * @param pullSecret a Secret to add to the image pull secrets of every spec
@@ -15,7 +15,7 @@ import java.util.Optional;
 public record Mirror(Optional<String> repository, Optional<String> pullSecret) {
     public static final Mirror NONE = new Mirror(Optional.empty(), Optional.empty());
 
-    private static final int MAX_NAME = 253;
+    private static final int MAX_NAME_LENGTH = 253;
 
     /** Treats a blank setting as unset. */
     public Mirror {
@@ -40,11 +40,11 @@ public record Mirror(Optional<String> repository, Optional<String> pullSecret) {
     }
 
     private static boolean matches(String text, String pattern) {
-        return text.length() <= MAX_NAME && text.matches(pattern);
+        return text.length() <= MAX_NAME_LENGTH && text.matches(pattern);
     }
 
     /** Adds the image and the pull secret to a valid spec. */
-    void putInto(ObjectNode spec) {
+    void applyTo(ObjectNode spec) {
         repository.ifPresent(name -> spec.putIfAbsent(
                 "image", spec.textNode(name + ":" + spec.path("version").asText())));
         pullSecret.ifPresent(name -> {

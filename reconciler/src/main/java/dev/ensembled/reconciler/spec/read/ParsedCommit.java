@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param invalid the ids of ensembles whose documents were rejected, where the names could be read
  * @param invalidPaths the files with at least one violation; they may define further ensembles that are unknown
  * @param notes the warnings about valid ensembles, followed by notes about ignored content, such as documents of other
- *     kinds. The latter name no field
+ *     kinds. Those notes have no field path
  * @param files maps each file to whether it has any content
  */
 public record ParsedCommit(
@@ -37,14 +37,14 @@ public record ParsedCommit(
     }
 
     /** Returns a copy with the given violations and notes prepended. */
-    public ParsedCommit with(List<Violation> moreViolations, List<Violation> moreNotes) {
+    public ParsedCommit with(List<Violation> extraViolations, List<Violation> extraNotes) {
         return new ParsedCommit(
                 ensembles,
-                Stream.concat(moreViolations.stream(), violations.stream()).toList(),
+                Stream.concat(extraViolations.stream(), violations.stream()).toList(),
                 invalid,
-                Stream.concat(moreViolations.stream().map(Violation::file), invalidPaths.stream())
+                Stream.concat(extraViolations.stream().map(Violation::file), invalidPaths.stream())
                         .collect(Collectors.toSet()),
-                Stream.concat(moreNotes.stream(), notes.stream()).toList(),
+                Stream.concat(extraNotes.stream(), notes.stream()).toList(),
                 files);
     }
 

@@ -36,14 +36,15 @@ record ParsedFile(
         if (violations.size() <= 1) {
             return this;
         }
-        Violation first = violations.get(0);
-        Violation only = new Violation(
+        Violation firstViolation = violations.get(0);
+        Violation truncatedViolation = new Violation(
                 path,
-                first.line(),
-                first.column(),
-                first.field(),
-                first.message() + " (further errors in this file are omitted, since the commit has too many)");
-        return new ParsedFile(path, hasContent, List.of(only), notes, named, kustomization, references, context);
+                firstViolation.line(),
+                firstViolation.column(),
+                firstViolation.field(),
+                firstViolation.message() + " (further errors in this file are omitted, since the commit has too many)");
+        return new ParsedFile(
+                path, hasContent, List.of(truncatedViolation), notes, named, kustomization, references, context);
     }
 
     /**
@@ -60,11 +61,18 @@ record ParsedFile(
                 Location.START,
                 "",
                 "this file is a patch of " + use.kustomization() + ", not a whole spec, and " + Kustomization.REMEDY);
-        List<DocumentReader.Result> rejected = named.stream()
+        List<DocumentReader.Result> rejectedDocuments = named.stream()
                 .map(document -> new DocumentReader.Result(
                         document.id(), document.location(), Optional.empty(), List.of(), document.inDefaultNamespace()))
                 .toList();
         return new ParsedFile(
-                path, hasContent, findings.violations(), List.of(), rejected, kustomization, references, false);
+                path,
+                hasContent,
+                findings.violations(),
+                List.of(),
+                rejectedDocuments,
+                kustomization,
+                references,
+                false);
     }
 }

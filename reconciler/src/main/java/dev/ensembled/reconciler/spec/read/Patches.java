@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the files that kustomizations use as patches. A patch can look like a complete spec, and would then run without
- * the settings of its base. This class only follows references, and applies no patch.
+ * the settings of its base. This class only follows references, and never applies a patch.
  *
  * <p>A kustomization lists patches in {@code patches}, {@code patchesStrategicMerge} or {@code patchesJson6902}, or in
  * the configuration of a built-in patch transformer. That configuration appears under {@code transformers}: inline, as
@@ -44,8 +44,8 @@ public final class Patches {
     /** Bounds the work if many kustomizations share many transformers. */
     private static final int MAX_STEPS = 1_000_000;
 
-    private final Function<String, References> files;
-    private final Map<String, Use> found = new TreeMap<>();
+    private final Function<String, References> referenceLookup;
+    private final Map<String, Use> usesByPath = new TreeMap<>();
     private int steps;
 
     /**
@@ -65,57 +65,62 @@ public final class Patches {
 
         static References of(String path, List<YamlDocument> documents) {
             if (!SpecFileName.isKustomization(path)) {
-                return new References(patchesInTransformers(documents).toList(), List.of(), List.of());
+                return new References(findPatchesInTransformers(documents).toList(), List.of(), List.of());
             }
             List<YamlNode> roots = roots(documents).toList();
             List<String> transformers =
-                    texts(roots.stream(), "transformers").distinct().toList();
-            Stream<Patch> own = values(roots.stream(), "patches", "patchesStrategicMerge", "patchesJson6902")
-                    .flatMap(Patches::patches);
-            Stream<Patch> inline = transformers.stream()
+                    scalarValues(roots.stream(), "transformers").distinct().toList();
+            Stream<Patch> directPatches = fieldValues(
+                            roots.stream(), "patches", "patchesStrategicMerge", "patchesJson6902")
+                    .flatMap(Patches::parsePatches);
+            Stream<Patch> inlinePatches = transformers.stream()
                     .filter(Patches::mentionsTransformer)
-                    .flatMap(text -> patchesInTransformers(YamlText.read(text)));
+                    .flatMap(text -> findPatchesInTransformers(YamlText.read(text)));
             return new References(
-                    Stream.of(own, inline, documents.stream().flatMap(Patches::patchesInBrokenYaml))
+                    Stream.of(
+                                    directPatches,
+                                    inlinePatches,
+                                    documents.stream().flatMap(Patches::findPatchesInBrokenYaml))
                             .flatMap(Function.identity())
                             .distinct()
                             .toList(),
                     transformers,
-                    texts(roots.stream(), "resources", "bases").toList());
+                    scalarValues(roots.stream(), "resources", "bases").toList());
         }
     }
 
-    private Patches(Function<String, References> files) {
-        this.files = files;
+    private Patches(Function<String, References> referenceLookup) {
+        this.referenceLookup = referenceLookup;
     }
 
     /** Returns the patches that the kustomizations among the files use, keyed by path. */
     public static Map<String, Use> in(Collection<SourceFile> files) {
-        Map<String, String> texts = new HashMap<>();
-        files.forEach(file -> texts.put(file.path(), file.text()));
-        return in(texts.keySet(), path -> texts.getOrDefault(path, ""));
+        Map<String, String> contentByPath = new HashMap<>();
+        files.forEach(file -> contentByPath.put(file.path(), file.text()));
+        return in(contentByPath.keySet(), path -> contentByPath.getOrDefault(path, ""));
     }
 
     /**
      * Returns the patches that the kustomizations among the paths use, keyed by path.
      *
-     * @param texts returns a file's text, or an empty string if the file does not exist
+     * @param fileReader returns a file's text, or an empty string if the file does not exist
      */
-    public static Map<String, Use> in(Collection<String> paths, Function<String, String> texts) {
-        Map<String, References> read = new HashMap<>();
-        return new Patches(path ->
-                        read.computeIfAbsent(path, any -> References.of(path, YamlText.read(texts.apply(path)))))
+    public static Map<String, Use> in(Collection<String> paths, Function<String, String> fileReader) {
+        Map<String, References> referencesByPath = new HashMap<>();
+        return new Patches(path -> referencesByPath.computeIfAbsent(
+                        path, key -> References.of(path, YamlText.read(fileReader.apply(path)))))
                 .find(paths);
     }
 
     static Map<String, Use> of(List<ParsedFile> files) {
-        Map<String, References> read = new HashMap<>();
-        files.forEach(file -> read.put(file.path(), file.references()));
-        return new Patches(path -> read.getOrDefault(path, References.NONE)).find(read.keySet());
+        Map<String, References> referencesByPath = new HashMap<>();
+        files.forEach(file -> referencesByPath.put(file.path(), file.references()));
+        return new Patches(path -> referencesByPath.getOrDefault(path, References.NONE))
+                .find(referencesByPath.keySet());
     }
 
     /** Whether a file may be needed to find a patch. */
-    static boolean isPossible(SourceFile file) {
+    static boolean mayReferencePatches(SourceFile file) {
         return SpecFileName.isKustomization(file.path()) || mentionsTransformer(file.text());
     }
 
@@ -125,32 +130,33 @@ public final class Patches {
 
     private Map<String, Use> find(Collection<String> paths) {
         paths.stream().filter(SpecFileName::isKustomization).sorted().forEach(kustomization -> {
-            add(kustomization, files.apply(kustomization).patches());
+            add(kustomization, referenceLookup.apply(kustomization).patches());
             followTransformers(kustomization);
         });
-        return found;
+        return usesByPath;
     }
 
     private void followTransformers(String kustomization) {
-        Deque<String> pending = new ArrayDeque<>(
-                resolved(kustomization, files.apply(kustomization).transformers()));
-        Set<String> seen = new HashSet<>();
-        while (!pending.isEmpty() && steps < MAX_STEPS) {
-            String path = pending.remove();
-            if (seen.add(path)) {
-                List<Patch> patches = files.apply(path).patches();
+        Deque<String> queue = new ArrayDeque<>(
+                resolveAll(kustomization, referenceLookup.apply(kustomization).transformers()));
+        Set<String> visitedPaths = new HashSet<>();
+        while (!queue.isEmpty() && steps < MAX_STEPS) {
+            String path = queue.remove();
+            if (visitedPaths.add(path)) {
+                List<Patch> patches = referenceLookup.apply(path).patches();
                 add(kustomization, patches);
                 steps += 1 + patches.size();
-                for (String nested : SpecFileName.kustomizationsIn(path)) {
-                    List<String> resources = files.apply(nested).resources();
-                    pending.addAll(resolved(nested, resources));
+                for (String nestedKustomization : SpecFileName.kustomizationsIn(path)) {
+                    List<String> resources =
+                            referenceLookup.apply(nestedKustomization).resources();
+                    queue.addAll(resolveAll(nestedKustomization, resources));
                     steps += resources.size();
                 }
             }
         }
     }
 
-    private static List<String> resolved(String file, List<String> paths) {
+    private static List<String> resolveAll(String file, List<String> paths) {
         return paths.stream()
                 .flatMap(path -> RelativePath.resolve(file, path).stream())
                 .toList();
@@ -158,7 +164,7 @@ public final class Patches {
 
     private void add(String kustomization, List<Patch> patches) {
         patches.forEach(patch -> RelativePath.resolve(kustomization, patch.path())
-                .ifPresent(path -> found.merge(
+                .ifPresent(path -> usesByPath.merge(
                         path,
                         new Use(kustomization, patch.targetsEnsembles()),
                         (first, next) -> next.targetsEnsembles() && !first.targetsEnsembles() ? next : first)));
@@ -169,7 +175,7 @@ public final class Patches {
      * file name within a {@code patches*} field therefore counts as a patch. This also covers merge keys, which
      * Kustomize accepts.
      */
-    private static Stream<Patch> patchesInBrokenYaml(YamlDocument document) {
+    private static Stream<Patch> findPatchesInBrokenYaml(YamlDocument document) {
         if (document.problems().isEmpty()) {
             return Stream.empty();
         }
@@ -191,32 +197,32 @@ public final class Patches {
         return patches.stream();
     }
 
-    private static Stream<Patch> patchesInTransformers(List<YamlDocument> documents) {
+    private static Stream<Patch> findPatchesInTransformers(List<YamlDocument> documents) {
         return roots(documents)
-                .filter(root -> texts(Stream.of(root), "kind").anyMatch(TRANSFORMERS::contains))
-                .flatMap(Patches::patches);
+                .filter(root -> scalarValues(Stream.of(root), "kind").anyMatch(TRANSFORMERS::contains))
+                .flatMap(Patches::parsePatches);
     }
 
     /** An entry is a path, or a mapping with paths. An inline patch is treated as a path, and matches no file. */
-    private static Stream<Patch> patches(YamlNode entry) {
+    private static Stream<Patch> parsePatches(YamlNode entry) {
         if (entry instanceof Scalar path) {
             return Stream.of(new Patch(path.text(), false));
         }
-        boolean targetsEnsembles = texts(values(Stream.of(entry), "target"), "kind", "group")
+        boolean targetsEnsembles = scalarValues(fieldValues(Stream.of(entry), "target"), "kind", "group")
                 .anyMatch(text -> text.equals(ZooKeeperEnsemble.KIND) || text.equals(ZooKeeperEnsemble.GROUP));
-        return texts(Stream.of(entry), "path", "paths").map(path -> new Patch(path, targetsEnsembles));
+        return scalarValues(Stream.of(entry), "path", "paths").map(path -> new Patch(path, targetsEnsembles));
     }
 
     private static Stream<YamlNode> roots(List<YamlDocument> documents) {
         return documents.stream().map(YamlDocument::root).flatMap(Optional::stream);
     }
 
-    private static Stream<String> texts(Stream<YamlNode> nodes, String... keys) {
-        return values(nodes, keys).filter(Scalar.class::isInstance).map(value -> ((Scalar) value).text());
+    private static Stream<String> scalarValues(Stream<YamlNode> nodes, String... keys) {
+        return fieldValues(nodes, keys).filter(Scalar.class::isInstance).map(value -> ((Scalar) value).text());
     }
 
     /** Returns the values of the given fields, with lists flattened. Kustomize ignores the case of keys. */
-    private static Stream<YamlNode> values(Stream<YamlNode> nodes, String... keys) {
+    private static Stream<YamlNode> fieldValues(Stream<YamlNode> nodes, String... keys) {
         return nodes.filter(Mapping.class::isInstance)
                 .flatMap(node -> ((Mapping) node).fields().entrySet().stream())
                 .filter(field -> Stream.of(keys).anyMatch(field.getKey()::equalsIgnoreCase))

@@ -37,12 +37,12 @@ final class ResourceBinding {
      * @throws JsonProcessingException if the model rejects a document that passed validation
      */
     static ZooKeeperEnsemble bind(Mapping root, EnsembleId id, Mirror mirror) throws JsonProcessingException {
-        ObjectNode tree = object(root);
+        ObjectNode tree = toObjectNode(root);
         ((ObjectNode) tree.get("metadata")).put("namespace", id.namespace());
         root.mapping("spec", "config").ifPresent(config -> ((ObjectNode) tree.get("spec"))
-                .set("config", verbatimConfig(config, root.mapping("spec").orElseThrow())));
-        root.mapping("spec").ifPresent(spec -> unset(spec, (ObjectNode) tree.get("spec")));
-        mirror.putInto((ObjectNode) tree.get("spec"));
+                .set("config", toVerbatimConfig(config, root.mapping("spec").orElseThrow())));
+        root.mapping("spec").ifPresent(spec -> addUnsetPaths(spec, (ObjectNode) tree.get("spec")));
+        mirror.applyTo((ObjectNode) tree.get("spec"));
         // Bind metadata and spec separately: a file has no status, and the status model is slow to load.
         ZooKeeperEnsemble resource = new ZooKeeperEnsemble();
         resource.setMetadata(MAPPER.treeToValue(tree.get("metadata"), ObjectMeta.class));
@@ -51,7 +51,7 @@ final class ResourceBinding {
     }
 
     /** Lists the pod template defaults that the file removes with nulls, because the model cannot represent nulls. */
-    private static void unset(Mapping spec, ObjectNode tree) {
+    private static void addUnsetPaths(Mapping spec, ObjectNode tree) {
         ArrayNode paths = NODES.arrayNode();
         NullFields.unset(spec).forEach(paths::add);
         tree.set(NullFields.FIELD, paths);
@@ -60,7 +60,7 @@ final class ResourceBinding {
     /**
      * Keeps numbers exactly as written, including trailing zeros. Drops keys that repeat a value that ensembled sets.
      */
-    private static ObjectNode verbatimConfig(Mapping config, Mapping spec) {
+    private static ObjectNode toVerbatimConfig(Mapping config, Mapping spec) {
         ObjectNode values = NODES.objectNode();
         config.fields().forEach((key, field) -> {
             if (field.value() instanceof Scalar scalar && !OwnedValues.isRepeated(key, spec)) {
@@ -70,37 +70,38 @@ final class ResourceBinding {
         return values;
     }
 
-    private static ObjectNode object(Mapping mapping) {
+    private static ObjectNode toObjectNode(Mapping mapping) {
         ObjectNode object = NODES.objectNode();
         mapping.fields().forEach((key, field) -> {
             if (!(field.value() instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL)) {
-                object.set(key, node(field.value()));
+                object.set(key, toJsonNode(field.value()));
             }
         });
         return object;
     }
 
     /** Uses the narrowest number type, as a parser would, because some deserializers depend on the type. */
-    private static JsonNode number(BigInteger number) {
+    private static JsonNode toNumberNode(BigInteger number) {
         if (number.bitLength() < Integer.SIZE) {
             return NODES.numberNode(number.intValue());
         }
         return number.bitLength() < Long.SIZE ? NODES.numberNode(number.longValue()) : NODES.numberNode(number);
     }
 
-    private static JsonNode node(YamlNode node) {
+    private static JsonNode toJsonNode(YamlNode node) {
         if (node instanceof Mapping mapping) {
-            return object(mapping);
+            return toObjectNode(mapping);
         }
         if (node instanceof Sequence sequence) {
             ArrayNode array = NODES.arrayNode();
-            sequence.items().forEach(item -> array.add(node(item)));
+            sequence.items().forEach(item -> array.add(toJsonNode(item)));
             return array;
         }
         Scalar scalar = (Scalar) node;
         return switch (scalar.kind()) {
             case STRING -> NODES.textNode(scalar.text());
-            case INTEGER -> Scalars.integer(scalar).map(ResourceBinding::number).orElse(NODES.textNode(scalar.text()));
+            case INTEGER ->
+                Scalars.integer(scalar).map(ResourceBinding::toNumberNode).orElse(NODES.textNode(scalar.text()));
             case FLOAT ->
                 Scalars.decimal(scalar).<JsonNode>map(NODES::numberNode).orElse(NODES.textNode(scalar.text()));
             case BOOLEAN -> NODES.booleanNode(scalar.text().equals("true"));

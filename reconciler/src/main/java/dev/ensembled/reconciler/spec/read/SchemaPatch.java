@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.reconciler.spec.model.DurationText;
 
 /**
- * A JSON merge patch (RFC 7386) that adds what the CRD generator has no annotation for:
+ * A JSON merge patch (RFC 7386) that adds the constraints that the CRD generator's annotations cannot express:
  *
  * <ul>
  *   <li>The spec is required.
@@ -64,11 +64,12 @@ final class SchemaPatch {
 
     private static void merge(ObjectNode target, ObjectNode patch) {
         for (var change : patch.properties()) {
-            JsonNode existing = target.get(change.getKey());
+            JsonNode existingValue = target.get(change.getKey());
             if (change.getValue().isNull()) {
                 target.remove(change.getKey());
-            } else if (existing instanceof ObjectNode object && change.getValue() instanceof ObjectNode nested) {
-                merge(object, nested);
+            } else if (existingValue instanceof ObjectNode object
+                    && change.getValue() instanceof ObjectNode nestedPatch) {
+                merge(object, nestedPatch);
             } else {
                 target.set(change.getKey(), change.getValue());
             }

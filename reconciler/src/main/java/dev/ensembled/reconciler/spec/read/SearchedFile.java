@@ -17,18 +17,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A file of any name and kind, indexed for the search for {@link Leftover}s. It is parsed only once, because a commit
- * may remove thousands of ensembles.
+ * A file of any name and kind, indexed so that it can be searched for {@link Leftover}s. The file is parsed only once,
+ * because a commit may remove thousands of ensembles.
  *
  * @param path the path of the file
  * @param sections the parts of the file that mention our kind
  * @param opaque whether the file may have unreadable content
  */
 public record SearchedFile(String path, List<Section> sections, boolean opaque) {
-    private static final Pattern TEMPLATED = Pattern.compile("\\{\\{|\\$\\{|\\$\\(|<%|ENC\\[");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{|\\$\\{|\\$\\(|<%|ENC\\[");
     private static final Pattern ENCRYPTED_KIND = Pattern.compile("kind[\"']?\\s{0,8}:\\s{0,8}[\"']?ENC\\[");
     private static final Pattern WORD = Pattern.compile("[A-Za-z0-9-]+");
-    private static final String LFS = "version https://git-lfs.github.com/spec/";
+    private static final String LFS_POINTER_PREFIX = "version https://git-lfs.github.com/spec/";
 
     /**
      * A document that mentions our kind.
@@ -39,79 +39,83 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
      *     comments can refer to a different ensemble
      */
     record Section(Mention whole, Optional<Mention> comments, Optional<String> defined) {
-        OptionalInt lineAbout(String name) {
-            Optional<Mention> about =
-                    defined.filter(other -> !other.equals(name)).isPresent() ? comments : Optional.of(whole);
-            return about.filter(mention -> mention.mayBe(name)).stream()
+        OptionalInt findMentionLine(String name) {
+            Optional<Mention> relevantMention =
+                    defined.filter(definedName -> !definedName.equals(name)).isPresent()
+                            ? comments
+                            : Optional.of(whole);
+            return relevantMention.filter(mention -> mention.mayReferTo(name)).stream()
                     .mapToInt(Mention::line)
                     .findFirst();
         }
     }
 
     /**
-     * A text that mentions our kind: the line of the mention, the text's words, and whether it is templated or
-     * encrypted.
+     * A mention of our kind. Records the line number, the words of the surrounding text, and whether that text is
+     * templated or encrypted.
      */
     record Mention(int line, Set<String> words, boolean templated) {
-        static Optional<Mention> in(String text, int linesBefore) {
-            OptionalInt at = KindDetector.mention(text);
-            if (at.isEmpty()) {
+        static Optional<Mention> findIn(String text, int linesBefore) {
+            OptionalInt offset = KindDetector.findMention(text);
+            if (offset.isEmpty()) {
                 return Optional.empty();
             }
-            long breaks = text.substring(0, at.getAsInt())
+            long lineBreaks = text.substring(0, offset.getAsInt())
                     .chars()
                     .filter(character -> character == '\n')
                     .count();
             return Optional.of(new Mention(
-                    linesBefore + 1 + (int) breaks,
-                    wordsOf(text),
-                    TEMPLATED.matcher(text).find()));
+                    linesBefore + 1 + (int) lineBreaks,
+                    extractWords(text),
+                    PLACEHOLDER.matcher(text).find()));
         }
 
-        boolean mayBe(String name) {
-            return templated || words.containsAll(wordsOf(name));
+        boolean mayReferTo(String name) {
+            return templated || words.containsAll(extractWords(name));
         }
     }
 
     /** Reads a file in any encoding. */
     public static SearchedFile of(String path, byte[] content) {
-        Optional<String> decoded = SourceFile.decoded(content);
-        String text = decoded.orElseGet(() -> SourceFile.readablePart(content));
+        Optional<String> utf8Text = SourceFile.decodeUtf8(content);
+        String text = utf8Text.orElseGet(() -> SourceFile.extractAscii(content));
         return new SearchedFile(
                 path,
                 YamlText.split(text).stream()
-                        .flatMap(chunk -> section(chunk).stream())
+                        .flatMap(chunk -> toSection(chunk).stream())
                         .toList(),
-                decoded.isEmpty()
-                        || text.startsWith(LFS)
+                utf8Text.isEmpty()
+                        || text.startsWith(LFS_POINTER_PREFIX)
                         || ENCRYPTED_KIND.matcher(text).find());
     }
 
     /** The first line that may refer to the ensemble with this name. */
-    OptionalInt lineAbout(String name) {
+    OptionalInt findMentionLine(String name) {
         return sections.stream()
-                .map(section -> section.lineAbout(name))
+                .map(section -> section.findMentionLine(name))
                 .filter(OptionalInt::isPresent)
                 .findFirst()
                 .orElse(OptionalInt.empty());
     }
 
-    private static Optional<Section> section(Chunk chunk) {
-        return Mention.in(chunk.text(), chunk.linesBefore())
+    private static Optional<Section> toSection(Chunk chunk) {
+        return Mention.findIn(chunk.text(), chunk.linesBefore())
                 .map(whole -> new Section(
-                        whole, Mention.in(comments(chunk.text()), chunk.linesBefore()), defined(chunk.documents())));
+                        whole,
+                        Mention.findIn(extractComments(chunk.text()), chunk.linesBefore()),
+                        findDefinedName(chunk.documents())));
     }
 
     /** The name of the ensemble that a chunk defines, or "" for a CRD; empty for anything else and for invalid YAML. */
-    private static Optional<String> defined(List<YamlDocument> documents) {
+    private static Optional<String> findDefinedName(List<YamlDocument> documents) {
         return documents.stream()
                 .filter(document -> documents.size() == 1 && document.problems().isEmpty())
                 .flatMap(document -> document.root().stream())
-                .flatMap(root -> defined(root).stream())
+                .flatMap(root -> findDefinedName(root).stream())
                 .findFirst();
     }
 
-    private static Optional<String> defined(YamlNode root) {
+    private static Optional<String> findDefinedName(YamlNode root) {
         if (!(root instanceof Mapping mapping)) {
             return Optional.empty();
         }
@@ -122,17 +126,17 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
         return mapping.string("metadata", "name")
                 .map(Scalar::text)
                 .filter(name -> kind.equals(ZooKeeperEnsemble.KIND)
-                        && !TEMPLATED.matcher(name).find());
+                        && !PLACEHOLDER.matcher(name).find());
     }
 
     /** Blanks all lines except comments, which preserves line numbers. */
-    private static String comments(String text) {
+    private static String extractComments(String text) {
         return Arrays.stream(text.split("\n", -1))
                 .map(line -> line.stripLeading().startsWith("#") ? line : "")
                 .collect(Collectors.joining("\n"));
     }
 
-    private static Set<String> wordsOf(String text) {
+    private static Set<String> extractWords(String text) {
         return WORD.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
     }
 }

@@ -35,7 +35,7 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
 
     /** Decodes a UTF-8 file, with or without a byte order mark. A file in any other encoding is marked unreadable. */
     public static SourceFile of(String path, byte[] content) {
-        return decoded(content)
+        return decodeUtf8(content)
                 .map(text -> of(path, text))
                 .orElseGet(() -> refused(path, "the file is not encoded in UTF-8: convert it", content));
     }
@@ -45,9 +45,11 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
      *
      * @param partialContent the part of the content that could be read
      */
-    public static SourceFile refused(String path, String why, byte[] partialContent) {
+    public static SourceFile refused(String path, String reason, byte[] partialContent) {
         return new SourceFile(
-                path, "", Optional.of(new Unreadable(why, KindDetector.isOurs(readablePart(partialContent)))));
+                path,
+                "",
+                Optional.of(new Unreadable(reason, KindDetector.declaresEnsemble(extractAscii(partialContent)))));
     }
 
     public SourceFile asContext() {
@@ -56,7 +58,9 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
 
     /** Replaces the text with an empty comment if the file contains no ensemble and references no patch. */
     public SourceFile withoutOtherKinds() {
-        return text.isBlank() || KindDetector.isPossible(text) || Patches.isPossible(this) ? this : of(path, "#");
+        return text.isBlank() || KindDetector.mayContainEnsemble(text) || Patches.mayReferencePatches(this)
+                ? this
+                : of(path, "#");
     }
 
     boolean hasContent() {
@@ -64,24 +68,24 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
     }
 
     /** Decodes UTF-8; empty if the bytes are malformed or contain NUL. NUL is valid UTF-8, but indicates UTF-16. */
-    static Optional<String> decoded(byte[] content) {
+    static Optional<String> decodeUtf8(byte[] content) {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(content))
                     .toString();
             return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text)
-                    .filter(read -> read.indexOf('\0') < 0);
+                    .filter(decodedText -> decodedText.indexOf('\0') < 0);
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }
     }
 
     /**
-     * Extracts the ASCII text from bytes of unknown encoding, by dropping the zeros with which UTF-16 and UTF-32 pad
-     * it.
+     * Extracts the ASCII text from bytes of unknown encoding, by dropping the zero bytes that UTF-16 and UTF-32 use as
+     * padding.
      */
-    static String readablePart(byte[] content) {
+    static String extractAscii(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
         return text.replaceFirst("^(?:\u00EF\u00BB\u00BF|\u00FE\u00FF|\u00FF\u00FE)", "");
     }

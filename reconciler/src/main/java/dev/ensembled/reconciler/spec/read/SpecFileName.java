@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Decides by path which files of a repository are read: YAML files that are not hidden. */
+/** Decides which repository files are read, based on their paths. Only YAML files that are not hidden are read. */
 public final class SpecFileName {
     private static final Pattern YAML = Pattern.compile("\\.ya?ml$", Pattern.CASE_INSENSITIVE);
 
     /** Also matches backups, templates and encrypted files, such as {@code zk.yaml.txt}. */
-    static final Pattern SIMILAR = Pattern.compile("\\.(?:ya?ml|json)(?![a-z0-9])", Pattern.CASE_INSENSITIVE);
+    static final Pattern SPEC_LIKE_EXTENSION =
+            Pattern.compile("\\.(?:ya?ml|json)(?![a-z0-9])", Pattern.CASE_INSENSITIVE);
 
     /** Excludes backups and templates, whose authors know that they have no effect. */
-    private static final Pattern MISTAKEN =
+    private static final Pattern UNSUPPORTED_EXTENSION =
             Pattern.compile("\\.(?:ya?ml(?:\\.txt)?|json)\\s*$", Pattern.CASE_INSENSITIVE);
 
     private static final List<String> KUSTOMIZATIONS =
@@ -57,21 +58,21 @@ public final class SpecFileName {
     }
 
     /** Whether a file's name suggests that it is related to a spec, even if the file is not read. */
-    static boolean isSimilar(String path) {
-        return SIMILAR.matcher(path).find();
+    static boolean isSpecLike(String path) {
+        return SPEC_LIKE_EXTENSION.matcher(path).find();
     }
 
     /** Whether a file's author probably expects it to be read as a spec. */
     public static boolean isMistaken(String path) {
-        return MISTAKEN.matcher(path).find();
+        return UNSUPPORTED_EXTENSION.matcher(path).find();
     }
 
     /** Returns why a file is not read, and the remedy; empty if the file is read. */
     public static Optional<String> objection(String path) {
-        Optional<String> hidden =
+        Optional<String> hiddenSegment =
                 Arrays.stream(path.split("/")).filter(SpecFileName::isHidden).findFirst();
-        if (hidden.isPresent()) {
-            return Optional.of("\"" + hidden.get() + "\" begins with a dot: rename it");
+        if (hiddenSegment.isPresent()) {
+            return Optional.of("\"" + hiddenSegment.get() + "\" begins with a dot: rename it");
         }
         return isYaml(path) ? Optional.empty() : Optional.of("its name does not end with .yaml or .yml: rename it");
     }

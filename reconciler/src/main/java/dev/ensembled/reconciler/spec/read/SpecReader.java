@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses and validates the files of one commit. Immutable and thread-safe.
+ * Parses and validates the files of one commit. Instances are immutable and thread-safe.
  *
  * <ol>
  *   <li>Each file is split into documents, and each document is parsed within limits ({@link YamlText}).
@@ -45,11 +45,11 @@ public final class SpecReader {
     private static final int MAX_LISTED_DUPLICATES = 5;
     private static final YAMLMapper YAML = new YAMLMapper();
 
-    private final DocumentReader documents;
+    private final DocumentReader documentReader;
 
     /** A document that names an ensemble, with the file that contains it. */
     private record Named(String path, EnsembleId id, Result result) {
-        String where() {
+        String formatLocation() {
             Location location = result.location();
             return path + ":" + location.line() + ":" + location.column();
         }
@@ -77,7 +77,7 @@ public final class SpecReader {
      * @param policy what the installation permits ensembles to do
      */
     public SpecReader(String defaultNamespace, Policy policy, Mirror mirror) {
-        this.documents = new DocumentReader(defaultNamespace, policy, mirror);
+        this.documentReader = new DocumentReader(defaultNamespace, policy, mirror);
     }
 
     /** Reads all files. Invalid content never causes an exception. */
@@ -99,14 +99,14 @@ public final class SpecReader {
         List<ParsedFile> files = parsedFiles.stream()
                 .map(file -> patches.containsKey(file.path()) ? file.asPatch(patches.get(file.path())) : file)
                 .toList();
-        Map<EnsembleId, List<Named>> byId = files.stream()
+        Map<EnsembleId, List<Named>> definitionsById = files.stream()
                 .flatMap(file -> file.named().stream()
                         .flatMap(result -> result.id().stream().map(id -> new Named(file.path(), id, result))))
                 .collect(Collectors.groupingBy(Named::id, TreeMap::new, Collectors.toList()));
         List<Violation> violations = new ArrayList<>();
         files.forEach(file -> violations.addAll(file.violations()));
         Set<String> invalidPaths = violations.stream().map(Violation::file).collect(Collectors.toSet());
-        for (List<Named> definitions : byId.values()) {
+        for (List<Named> definitions : definitionsById.values()) {
             if (definitions.size() > 1) {
                 Optional<Named> patch = definitions.stream()
                         .filter(definition -> patches.containsKey(definition.path()))
@@ -119,7 +119,7 @@ public final class SpecReader {
                                         .orElseGet(() -> duplicateViolation(definition, definitions))));
             }
         }
-        return toParsedCommit(files, violations, byId);
+        return toParsedCommit(files, violations, definitionsById);
     }
 
     /**
@@ -134,11 +134,11 @@ public final class SpecReader {
                 .withName(resource.getMetadata().getName())
                 .build());
         copy.setSpec(resource.getSpec());
-        return read(List.of(SourceFile.of(resource.id().toString(), yaml(copy))))
+        return read(List.of(SourceFile.of(resource.id().toString(), toYaml(copy))))
                 .violations();
     }
 
-    private static String yaml(ZooKeeperEnsemble resource) {
+    private static String toYaml(ZooKeeperEnsemble resource) {
         try {
             return YAML.writeValueAsString(resource);
         } catch (JsonProcessingException e) {
@@ -149,20 +149,20 @@ public final class SpecReader {
     /** Reads a single file in isolation. */
     ParsedFile read(SourceFile file) {
         Findings findings = new Findings(file.path());
-        List<YamlDocument> read = YamlText.read(file.text());
-        List<Result> named = file.context() ? List.of() : ensembles(file, read, findings);
+        List<YamlDocument> documents = YamlText.read(file.text());
+        List<Result> namedDocuments = file.context() ? List.of() : readEnsembles(file, documents, findings);
         return new ParsedFile(
                 file.path(),
                 file.hasContent(),
                 findings.violations(),
                 findings.notes(),
-                named,
-                Kustomization.of(file.path(), read),
-                Patches.References.of(file.path(), read),
+                namedDocuments,
+                Kustomization.of(file.path(), documents),
+                Patches.References.of(file.path(), documents),
                 file.context());
     }
 
-    private List<Result> ensembles(SourceFile file, List<YamlDocument> read, Findings findings) {
+    private List<Result> readEnsembles(SourceFile file, List<YamlDocument> documents, Findings findings) {
         file.refusal().ifPresent(refusal -> {
             if (refusal.ours()) {
                 findings.violation(Location.START, "", refusal.why());
@@ -170,64 +170,64 @@ public final class SpecReader {
                 findings.note(Location.START, "", "ignored: " + refusal.why());
             }
         });
-        return read.stream()
-                .flatMap(document -> documents.read(document, findings).stream())
+        return documents.stream()
+                .flatMap(document -> documentReader.read(document, findings).stream())
                 .filter(result -> result.id().isPresent())
                 .toList();
     }
 
     /** The base of a patch is rejected too, because it would run without the patch's settings. */
     private static Violation patchedBaseViolation(Named base, Named patch) {
-        return violation(
+        return createViolation(
                 base, "the ensemble " + base.id() + " is patched by " + patch.path() + ", and " + Kustomization.REMEDY);
     }
 
     private static Violation duplicateViolation(Named definition, List<Named> definitions) {
-        String others = definitions.stream()
-                .filter(other -> !other.where().equals(definition.where()))
+        String otherLocations = definitions.stream()
+                .filter(other -> !other.formatLocation().equals(definition.formatLocation()))
                 .limit(MAX_LISTED_DUPLICATES)
-                .map(Named::where)
+                .map(Named::formatLocation)
                 .collect(Collectors.joining(", "));
-        int omitted = definitions.size() - 1 - MAX_LISTED_DUPLICATES;
-        String message = "the ensemble " + definition.id() + " is also defined at " + others
-                + (omitted > 0 ? " and " + omitted + " more locations" : "")
+        int omittedCount = definitions.size() - 1 - MAX_LISTED_DUPLICATES;
+        String message = "the ensemble " + definition.id() + " is also defined at " + otherLocations
+                + (omittedCount > 0 ? " and " + omittedCount + " more locations" : "")
                 + "; no definition is used until only one remains: remove or rename the others";
-        return violation(definition, message);
+        return createViolation(definition, message);
     }
 
-    private static Violation violation(Named definition, String message) {
+    private static Violation createViolation(Named definition, String message) {
         Location location = definition.result().location();
         return new Violation(
                 definition.path(), location.line(), location.column(), "metadata.name", Findings.oneLine(message));
     }
 
     private static ParsedCommit toParsedCommit(
-            List<ParsedFile> files, List<Violation> violations, Map<EnsembleId, List<Named>> byId) {
-        List<Found> found = new ArrayList<>();
-        Set<EnsembleId> invalid = new TreeSet<>();
-        Map<String, List<Kustomization>> kustomizations = Kustomization.byResource(files);
-        List<Violation> kustomized = new ArrayList<>();
-        byId.forEach((id, definitions) -> {
+            List<ParsedFile> files, List<Violation> violations, Map<EnsembleId, List<Named>> definitionsById) {
+        List<Found> validEnsembles = new ArrayList<>();
+        Set<EnsembleId> invalidIds = new TreeSet<>();
+        Map<String, List<Kustomization>> kustomizations = Kustomization.indexByResource(files);
+        List<Violation> kustomizeNotes = new ArrayList<>();
+        definitionsById.forEach((id, definitions) -> {
             Named first = definitions.get(0);
             if (definitions.size() == 1 && first.result().resource().isPresent()) {
-                List<Violation> notes = Kustomization.notes(kustomizations, first.path(), id, first.result());
-                kustomized.addAll(notes);
-                found.add(new Found(
+                List<Violation> notes = Kustomization.findWarnings(kustomizations, first.path(), id, first.result());
+                kustomizeNotes.addAll(notes);
+                validEnsembles.add(new Found(
                         first.result().resource().get(),
                         first.path(),
                         Stream.concat(first.result().notes().stream(), notes.stream())
                                 .toList(),
                         first.result().inDefaultNamespace()));
             } else {
-                invalid.add(id);
+                invalidIds.add(id);
             }
         });
         return new ParsedCommit(
-                found,
+                validEnsembles,
                 violations.stream().sorted().toList(),
-                invalid,
+                invalidIds,
                 violations.stream().map(Violation::file).collect(Collectors.toSet()),
-                Stream.concat(files.stream().flatMap(file -> file.notes().stream()), kustomized.stream())
+                Stream.concat(files.stream().flatMap(file -> file.notes().stream()), kustomizeNotes.stream())
                         .sorted(Comparator.comparing(note -> note.field().isEmpty()))
                         .limit(MAX_NOTES)
                         .toList(),

@@ -37,7 +37,7 @@ import java.util.List;
 final class SpecRules {
     private SpecRules() {}
 
-    static List<SpecRule> all(Policy policy) {
+    static List<SpecRule> createAll(Policy policy) {
         return List.of(
                 new VersionRule(),
                 new ImageRule(),

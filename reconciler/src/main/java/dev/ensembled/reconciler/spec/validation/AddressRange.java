@@ -28,7 +28,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
     private static final Pattern IP_V6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]+/([1-9]?[0-9]|1[01][0-9]|12[0-8])");
     private static final Pattern LEADING_ZERO = Pattern.compile("(^|\\.)0[0-9]+[./]");
     private static final Pattern ZERO_GROUPS = Pattern.compile("(^|:)0(:0)+(:|$)");
-    private static final String REJECTED = ", which Kubernetes 1.36 and later reject: write ";
+    private static final String REJECTION_HINT = ", which Kubernetes 1.36 and later reject: write ";
 
     static boolean isRange(String text) {
         return IP_V4.matcher(text).matches() || IP_V6.matcher(text).matches();
@@ -39,7 +39,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
     }
 
     /** The error message for an invalid range. Suggests the intended range if that is clear. */
-    static String expected(String text) {
+    static String describeInvalidRange(String text) {
         return "must have ranges such as 192.0.2.0/24 or 2001:db8::/64"
                 + of(text).or(() -> of(text + "/" + (text.contains(":") ? V6_BITS : V4_BITS)))
                         .map(range -> ": write " + range.network())
@@ -47,14 +47,14 @@ record AddressRange(BigInteger address, int prefix, int bits) {
     }
 
     /** Warns about a range that older API servers accept but newer versions reject. */
-    static Optional<String> warning(String text) {
+    static Optional<String> findWarning(String text) {
         return of(text).flatMap(range -> {
             if (!range.equals(range.network())) {
-                return Optional.of("has bits set beyond the prefix length" + REJECTED + range.network()
+                return Optional.of("has bits set beyond the prefix length" + REJECTION_HINT + range.network()
                         + " for the network, or " + new AddressRange(range.address, range.bits, range.bits)
                         + " for the one address");
             }
-            return hasLeadingZero(text) ? Optional.of("has leading zeros" + REJECTED + range) : Optional.empty();
+            return hasLeadingZero(text) ? Optional.of("has leading zeros" + REJECTION_HINT + range) : Optional.empty();
         });
     }
 
@@ -66,22 +66,22 @@ record AddressRange(BigInteger address, int prefix, int bits) {
         String address = text.substring(0, text.indexOf('/'));
         int prefix = Integer.parseInt(text.substring(address.length() + 1));
         if (!address.contains(":")) {
-            return Optional.of(new AddressRange(number(List.of(address.split("\\.", -1)), 10, 8), prefix, V4_BITS));
+            return Optional.of(new AddressRange(toNumber(List.of(address.split("\\.", -1)), 10, 8), prefix, V4_BITS));
         }
-        return Optional.of(groups(address))
+        return Optional.of(expandGroups(address))
                 .filter(groups -> groups.size() == V6_GROUPS)
                 .filter(groups -> groups.stream().allMatch(group -> group.matches("\\p{XDigit}{1,4}")))
-                .map(groups -> new AddressRange(number(groups, 16, 16), prefix, V6_BITS));
+                .map(groups -> new AddressRange(toNumber(groups, 16, 16), prefix, V6_BITS));
     }
 
     /** Splits an IPv6 address into its groups, expanding {@code ::} to zeros. */
-    private static List<String> groups(String address) {
+    private static List<String> expandGroups(String address) {
         String[] halves = address.split("::", 2);
         List<String> groups = new ArrayList<>(split(halves[0]));
         if (halves.length == 2) {
-            List<String> end = split(halves[1]);
-            groups.addAll(Collections.nCopies(Math.max(1, V6_GROUPS - groups.size() - end.size()), "0"));
-            groups.addAll(end);
+            List<String> trailingGroups = split(halves[1]);
+            groups.addAll(Collections.nCopies(Math.max(1, V6_GROUPS - groups.size() - trailingGroups.size()), "0"));
+            groups.addAll(trailingGroups);
         }
         return groups;
     }
@@ -90,7 +90,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
         return groups.isEmpty() ? List.of() : List.of(groups.split(":", -1));
     }
 
-    private static BigInteger number(List<String> parts, int radix, int width) {
+    private static BigInteger toNumber(List<String> parts, int radix, int width) {
         return parts.stream()
                 .map(part -> BigInteger.valueOf(Integer.parseInt(part, radix)))
                 .reduce(BigInteger.ZERO, (high, low) -> high.shiftLeft(width).or(low));
@@ -109,23 +109,24 @@ record AddressRange(BigInteger address, int prefix, int bits) {
     @Override
     public String toString() {
         if (bits == V4_BITS) {
-            return parts(8, 10, ".") + "/" + prefix;
+            return formatAddress(8, 10, ".") + "/" + prefix;
         }
-        String full = parts(16, 16, ":");
+        String uncompressedAddress = formatAddress(16, 16, ":");
         return ZERO_GROUPS
-                        .matcher(full)
+                        .matcher(uncompressedAddress)
                         .results()
-                        .max(Comparator.comparingInt(AddressRange::zeros))
-                        .map(run -> full.substring(0, run.start()) + "::" + full.substring(run.end()))
-                        .orElse(full)
+                        .max(Comparator.comparingInt(AddressRange::countZeros))
+                        .map(run -> uncompressedAddress.substring(0, run.start()) + "::"
+                                + uncompressedAddress.substring(run.end()))
+                        .orElse(uncompressedAddress)
                 + "/" + prefix;
     }
 
-    private static int zeros(MatchResult run) {
+    private static int countZeros(MatchResult run) {
         return run.group().replace(":", "").length();
     }
 
-    private String parts(int width, int radix, String separator) {
+    private String formatAddress(int width, int radix, String separator) {
         return IntStream.rangeClosed(1, bits / width)
                 .map(index -> address.shiftRight(bits - index * width).intValue() & ((1 << width) - 1))
                 .mapToObj(part -> Integer.toString(part, radix))

@@ -24,23 +24,24 @@ public final class AdoptRule implements SpecRule {
                         .anyMatch(key -> key.startsWith("group.") || key.startsWith("weight.")))
                 .isPresent();
         spec.scalar("adopt", "firstId")
-                .filter(first -> hasGroupsOrWeights && !first.text().equals("1"))
-                .ifPresent(first -> findings.violation(
-                        first.location(),
+                .filter(firstId -> hasGroupsOrWeights && !firstId.text().equals("1"))
+                .ifPresent(firstId -> findings.violation(
+                        firstId.location(),
                         "spec.adopt.firstId",
                         "must be 1 where config has groups or weights: remove them"));
         spec.mapping("adopt").ifPresent(adopt -> {
-            Optional<String> data =
+            Optional<String> dataTemplate =
                     spec.scalar("adopt", "data", "claimTemplate").map(Scalar::text);
-            Optional<String> log = spec.scalar("adopt", "log", "claimTemplate").map(Scalar::text);
-            boolean separate = log.isPresent() && !log.equals(data);
-            boolean hasSize = spec.mapping("storage", "log").isPresent();
-            if (separate && !hasSize) {
+            Optional<String> logTemplate =
+                    spec.scalar("adopt", "log", "claimTemplate").map(Scalar::text);
+            boolean hasSeparateLog = logTemplate.isPresent() && !logTemplate.equals(dataTemplate);
+            boolean hasLogStorage = spec.mapping("storage", "log").isPresent();
+            if (hasSeparateLog && !hasLogStorage) {
                 findings.violation(
                         adopt.location(),
                         "spec.adopt.log",
                         "has its own claim template: set spec.storage.log.size to the size of these PVCs");
-            } else if (!separate && hasSize) {
+            } else if (!hasSeparateLog && hasLogStorage) {
                 findings.violation(
                         spec.mapping("storage", "log").orElseThrow().location(),
                         "spec.storage.log",

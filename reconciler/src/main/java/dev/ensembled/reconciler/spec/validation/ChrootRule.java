@@ -34,6 +34,6 @@ public final class ChrootRule implements SpecRule {
         }
         return Optional.of(names.get(1))
                 .filter(List.of("zookeeper", "ensembled")::contains)
-                .map(top -> "/" + top + " is reserved: choose another path");
+                .map(topLevelName -> "/" + topLevelName + " is reserved: choose another path");
     }
 }

@@ -47,8 +47,8 @@ public final class EmptyFieldRule implements SpecRule {
     public void check(Mapping spec, Findings findings) {
         EFFECTS.forEach((path, effect) -> spec.find(path.split("\\.", -1))
                 .filter(EmptyFieldRule::isEmpty)
-                .ifPresent(empty ->
-                        findings.note(empty.location(), "spec." + path, "has no value and no effect: " + effect)));
+                .ifPresent(emptyNode ->
+                        findings.note(emptyNode.location(), "spec." + path, "has no value and no effect: " + effect)));
     }
 
     private static boolean isEmpty(YamlNode node) {

@@ -16,13 +16,13 @@ import java.util.stream.StreamSupport;
  */
 public record FieldSchema(JsonNode tree) {
 
-    /** Empty for a zoo.cfg value, which may be any scalar. */
+    /** The field's type. It is empty for a zoo.cfg value, which may be any scalar. */
     Optional<String> type() {
-        return text("type");
+        return readString("type");
     }
 
     String description() {
-        return text("description").orElse("");
+        return readString("description").orElse("");
     }
 
     /** Whether the schema accepts any fields, which leaves their validation to the rules. */
@@ -43,7 +43,7 @@ public record FieldSchema(JsonNode tree) {
     }
 
     List<String> required() {
-        return texts("required").toList();
+        return readStrings("required").toList();
     }
 
     /** The schema of the values, if this is a map with arbitrary keys. */
@@ -58,52 +58,52 @@ public record FieldSchema(JsonNode tree) {
     }
 
     OptionalInt maxProperties() {
-        return number("maxProperties");
+        return readInt("maxProperties");
     }
 
     OptionalInt maxItems() {
-        return number("maxItems");
+        return readInt("maxItems");
     }
 
     OptionalInt maxLength() {
-        return number("maxLength");
+        return readInt("maxLength");
     }
 
     OptionalInt minLength() {
-        return number("minLength");
+        return readInt("minLength");
     }
 
     Optional<BigInteger> minimum() {
-        return bound("minimum");
+        return readBigInteger("minimum");
     }
 
     Optional<BigInteger> maximum() {
-        return bound("maximum");
+        return readBigInteger("maximum");
     }
 
     Optional<String> pattern() {
-        return text("pattern");
+        return readString("pattern");
     }
 
     /** The allowed values, sorted; empty if the field is not an enum. */
-    List<String> allowed() {
-        return texts("enum").sorted().toList();
+    List<String> enumValues() {
+        return readStrings("enum").sorted().toList();
     }
 
-    private Optional<String> text(String name) {
+    private Optional<String> readString(String name) {
         return Optional.ofNullable(tree.path(name).textValue());
     }
 
-    private Stream<String> texts(String name) {
+    private Stream<String> readStrings(String name) {
         return StreamSupport.stream(tree.path(name).spliterator(), false).map(JsonNode::asText);
     }
 
-    private OptionalInt number(String name) {
+    private OptionalInt readInt(String name) {
         JsonNode value = tree.path(name);
         return value.isNumber() ? OptionalInt.of(value.intValue()) : OptionalInt.empty();
     }
 
-    private Optional<BigInteger> bound(String name) {
+    private Optional<BigInteger> readBigInteger(String name) {
         return Optional.of(tree.path(name)).filter(JsonNode::isNumber).map(JsonNode::bigIntegerValue);
     }
 }

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Collects the violations (errors) and notes (warnings) of one file. Not thread-safe. */
+/** Collects the violations (errors) and notes (warnings) of one file. This class is not thread-safe. */
 public final class Findings {
-    /** The maximum number of violations per file. It bounds what a garbage file costs, here and in every report. */
+    /** The maximum number of violations per file. The limit keeps a garbage file from filling memory and reports. */
     public static final int MAX_VIOLATIONS = 50;
 
     private static final int MAX_NOTES = 50;
@@ -28,14 +28,14 @@ public final class Findings {
     public void violation(Location location, String field, String message) {
         count++;
         if (count <= MAX_VIOLATIONS) {
-            violations.add(finding(location, field, message));
+            violations.add(createFinding(location, field, message));
         }
     }
 
     /** Adds a warning about something that is accepted. */
     public void note(Location location, String field, String message) {
         if (notes.size() < MAX_NOTES) {
-            notes.add(finding(location, field, message));
+            notes.add(createFinding(location, field, message));
         }
     }
 
@@ -44,23 +44,23 @@ public final class Findings {
      * violation, the cause becomes a note.
      */
     public void cause(Location location, String field, String cause) {
-        Predicate<Violation> atLocation =
-                found -> found.line() == location.line() && found.column() == location.column();
-        if (violations.stream().noneMatch(atLocation)) {
+        Predicate<Violation> isAtLocation =
+                violation -> violation.line() == location.line() && violation.column() == location.column();
+        if (violations.stream().noneMatch(isAtLocation)) {
             note(location, field, cause);
         }
-        violations.replaceAll(
-                found -> atLocation.test(found) && !found.message().contains("U+")
-                        ? finding(location, found.field(), found.message() + "; " + cause)
-                        : found);
+        violations.replaceAll(violation ->
+                isAtLocation.test(violation) && !violation.message().contains("U+")
+                        ? createFinding(location, violation.field(), violation.message() + "; " + cause)
+                        : violation);
     }
 
-    private Violation finding(Location location, String field, String message) {
+    private Violation createFinding(Location location, String field, String message) {
         return new Violation(file, location.line(), location.column(), oneLine(field), oneLine(message));
     }
 
     /** Whether further violations are only counted, so that their messages need not be built. */
-    boolean full() {
+    boolean isFull() {
         return count >= MAX_VIOLATIONS;
     }
 
@@ -71,23 +71,23 @@ public final class Findings {
 
     /** Truncates and sanitizes text. Messages quote keys and values from the file, and each must stay on one line. */
     public static String oneLine(String text) {
-        String cut = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
-        return SafeText.of(Characters.visible(cut));
+        String truncatedText = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
+        return SafeText.of(Characters.visible(truncatedText));
     }
 
     /** Returns the violations up to the limit, followed by a count of the omitted violations. */
     public List<Violation> violations() {
-        List<Violation> first = new ArrayList<>(violations);
+        List<Violation> result = new ArrayList<>(violations);
         if (count > MAX_VIOLATIONS) {
-            Violation last = first.get(MAX_VIOLATIONS - 1);
-            first.add(new Violation(
+            Violation lastViolation = result.get(MAX_VIOLATIONS - 1);
+            result.add(new Violation(
                     file,
-                    last.line(),
-                    last.column(),
+                    lastViolation.line(),
+                    lastViolation.column(),
                     "",
                     (count - MAX_VIOLATIONS) + " more errors in this file are omitted"));
         }
-        return List.copyOf(first);
+        return List.copyOf(result);
     }
 
     public List<Violation> notes() {

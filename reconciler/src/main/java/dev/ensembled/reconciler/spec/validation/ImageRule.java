@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
  * image in a private registry causes a warning only if its name includes a known vendor.
  */
 public final class ImageRule implements SpecRule {
-    private static final Pattern OFFICIAL =
+    private static final Pattern OFFICIAL_IMAGE =
             Pattern.compile("((index\\.|registry-1\\.)?docker\\.io/|(.*/)?(library|amd64|arm64v8)/)?zookeeper");
     /** Matches Docker Hub, whose image names need no registry, and other public registries. */
-    private static final Pattern PUBLIC = Pattern.compile(
+    private static final Pattern PUBLIC_REGISTRY = Pattern.compile(
             "(?!localhost/)[^.:/]+/.*|([a-z0-9-]+\\.)?"
                     + "(docker\\.io|quay\\.io|ghcr\\.io|k8s\\.io|k8s\\.gcr\\.io|ecr\\.aws|cgr\\.dev|redhat\\.io|microsoft\\.com)/.*");
 
@@ -32,8 +32,8 @@ public final class ImageRule implements SpecRule {
     }
 
     private static boolean isThirdParty(String repository) {
-        return !OFFICIAL.matcher(repository).matches()
-                && (PUBLIC.matcher(repository).matches()
+        return !OFFICIAL_IMAGE.matcher(repository).matches()
+                && (PUBLIC_REGISTRY.matcher(repository).matches()
                         || VENDOR.matcher(repository).find());
     }
 }

@@ -44,9 +44,9 @@ public final class Intent {
 
     /** Returns one sentence of advice; empty if the setting's purpose is not recognized. */
     public static Optional<String> of(String setting) {
-        String start = setting.substring(0, Math.min(setting.length(), MAX_LENGTH));
+        String truncatedSetting = setting.substring(0, Math.min(setting.length(), MAX_LENGTH));
         return PURPOSES.stream()
-                .filter(purpose -> purpose.words().matcher(start).find())
+                .filter(purpose -> purpose.words().matcher(truncatedSetting).find())
                 .map(Purpose::advice)
                 .findFirst();
     }

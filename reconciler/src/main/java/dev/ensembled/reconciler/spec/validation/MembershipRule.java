@@ -14,7 +14,7 @@ public final class MembershipRule implements SpecRule {
 
     /** The number of voters; empty if the schema rejects the value. */
     public static Optional<Integer> voters(Mapping spec) {
-        return number(spec, "voters").filter(count -> count >= 1 && count <= EnsembleSpec.MAX_VOTERS);
+        return readNumber(spec, "voters").filter(count -> count >= 1 && count <= EnsembleSpec.MAX_VOTERS);
     }
 
     @Override
@@ -24,7 +24,7 @@ public final class MembershipRule implements SpecRule {
             checkVoters(count, spec, findings);
             checkBudget(spec, count, findings);
         });
-        Optional<Integer> observers = number(spec, "observers");
+        Optional<Integer> observers = readNumber(spec, "observers");
         if (voters.isPresent() && observers.isPresent() && voters.get() + observers.get() > MAX_SERVERS) {
             findings.violation(
                     spec.scalar("observers").orElseThrow().location(),
@@ -34,7 +34,7 @@ public final class MembershipRule implements SpecRule {
     }
 
     /** Reads a number that is small enough for safe arithmetic. The schema check reports any other value. */
-    private static Optional<Integer> number(Mapping spec, String... path) {
+    private static Optional<Integer> readNumber(Mapping spec, String... path) {
         return spec.scalar(path)
                 .flatMap(Scalars::integer)
                 .filter(number -> number.signum() >= 0 && number.bitLength() < 16)
@@ -43,26 +43,26 @@ public final class MembershipRule implements SpecRule {
 
     private static void checkVoters(int voters, Mapping spec, Findings findings) {
         Scalar scalar = spec.scalar("voters").orElseThrow();
-        if (voters % 2 == 0 && !allowed(spec, "evenVoters")) {
+        if (voters % 2 == 0 && !isAllowed(spec, "evenVoters")) {
             findings.violation(scalar.location(), "spec.voters", evenVotersMessage(voters));
         }
-        if (voters == 2 && allowed(spec, "evenVoters")) {
+        if (voters == 2 && isAllowed(spec, "evenVoters")) {
             findings.note(
                     scalar.location(),
                     "spec.voters",
                     "neither of 2 voters can ever be restarted: a change that needs it waits until there are 1 or 3");
         }
-        if (voters > MANY_VOTERS && !allowed(spec, "manyVoters")) {
+        if (voters > MANY_VOTERS && !isAllowed(spec, "manyVoters")) {
             findings.violation(
                     scalar.location(),
                     "spec.voters",
                     ("must be at most %d, not %d: each write waits for %d voters, while observers serve reads and do not"
                                     + " slow down writes. Use observers, or set allow.manyVoters: true")
-                            .formatted(MANY_VOTERS, voters, quorum(voters)));
+                            .formatted(MANY_VOTERS, voters, quorumSize(voters)));
         }
     }
 
-    private static boolean allowed(Mapping spec, String field) {
+    private static boolean isAllowed(Mapping spec, String field) {
         return spec.scalar("allow", field)
                 .filter(Scalars::isBoolean)
                 .filter(scalar -> scalar.text().equals("true"))
@@ -76,30 +76,30 @@ public final class MembershipRule implements SpecRule {
         }
         return ("must be odd: %d voters need %d for a quorum and tolerate %d failed, as many as %d voters do. Use %d or %d,"
                         + " or set allow.evenVoters: true")
-                .formatted(voters, quorum(voters), tolerated(voters), voters - 1, voters - 1, voters + 1);
+                .formatted(voters, quorumSize(voters), toleratedFailures(voters), voters - 1, voters - 1, voters + 1);
     }
 
-    private static int quorum(int voters) {
+    private static int quorumSize(int voters) {
         return voters / 2 + 1;
     }
 
-    private static int tolerated(int voters) {
-        return voters - quorum(voters);
+    private static int toleratedFailures(int voters) {
+        return voters - quorumSize(voters);
     }
 
     private static void checkBudget(Mapping spec, int voters, Findings findings) {
-        int limit = Math.max(1, tolerated(voters));
+        int limit = Math.max(1, toleratedFailures(voters));
         Optional<Scalar> scalar = spec.scalar("budget", "maxUnavailable");
-        number(spec, "budget", "maxUnavailable")
-                .filter(unavailable -> unavailable > limit)
-                .ifPresent(unavailable -> findings.violation(
+        readNumber(spec, "budget", "maxUnavailable")
+                .filter(maxUnavailable -> maxUnavailable > limit)
+                .ifPresent(maxUnavailable -> findings.violation(
                         scalar.orElseThrow().location(),
                         "spec.budget.maxUnavailable",
                         "must be at most %d with %d voters, not %d, so that a quorum remains (0 allows no restarts)"
-                                .formatted(limit, voters, unavailable)));
-        number(spec, "budget", "maxUnavailable")
-                .filter(unavailable -> unavailable == 0)
-                .ifPresent(none -> findings.note(
+                                .formatted(limit, voters, maxUnavailable)));
+        readNumber(spec, "budget", "maxUnavailable")
+                .filter(maxUnavailable -> maxUnavailable == 0)
+                .ifPresent(zero -> findings.note(
                         scalar.orElseThrow().location(),
                         "spec.budget.maxUnavailable",
                         "no server can be restarted with 0: a change that needs it waits until this is 1"));

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Validates {@code metadata}. The name must suit every object named after it, and the policy must allow the namespace.
+ * Validates {@code metadata}. The name must be valid for every object that is named after the ensemble, and the policy
+ * must allow the namespace.
  */
 public final class MetadataRule {
     /** The pod label controller-revision-hash is the name plus 11 characters, and label values are limited to 63. */
@@ -19,7 +20,7 @@ public final class MetadataRule {
     private static final int MAX_LABEL_LENGTH = 63;
     private static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
     private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
-    static final Pattern RESERVED = Pattern.compile(
+    static final Pattern RESERVED_PREFIX = Pattern.compile(
             "\\s*(?:[^/]*\\.)?" + Pattern.quote(ZooKeeperEnsemble.GROUP) + "\\.?/", Pattern.CASE_INSENSITIVE);
     private static final Set<String> FIELDS = Set.of("name", "namespace", "labels", "annotations");
 
@@ -42,9 +43,9 @@ public final class MetadataRule {
             findings.violation(mapping.location(), "metadata.name", "must be set");
         }
         if (mapping.find("namespace").filter(node -> !Scalars.isNull(node)).isEmpty()) {
-            policy.whyNot(defaultNamespace)
-                    .ifPresent(
-                            why -> findings.violation(mapping.location(), "metadata.namespace", "must be set: " + why));
+            policy.findNamespaceError(defaultNamespace)
+                    .ifPresent(reason ->
+                            findings.violation(mapping.location(), "metadata.namespace", "must be set: " + reason));
         }
     }
 
@@ -97,7 +98,8 @@ public final class MetadataRule {
                     path,
                     "must not end in -headless: a Service of another ensemble can have that name");
         } else {
-            ServiceLinks.conflict(name.text()).ifPresent(conflict -> findings.note(name.location(), path, conflict));
+            ServiceLinks.findConflict(name.text())
+                    .ifPresent(conflict -> findings.note(name.location(), path, conflict));
         }
     }
 
@@ -109,11 +111,11 @@ public final class MetadataRule {
                     path,
                     "must consist of at most 63 lower-case letters, digits and dashes, and begin and end with a letter or digit");
         } else {
-            policy.whyNot(text).ifPresent(why -> findings.violation(namespace.location(), path, why));
+            policy.findNamespaceError(text).ifPresent(reason -> findings.violation(namespace.location(), path, reason));
         }
     }
 
-    private void checkMap(Field field, String path, boolean labels) {
+    private void checkMap(Field field, String path, boolean isLabelMap) {
         if (!(field.value() instanceof Mapping mapping)) {
             if (!(field.value() instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL)) {
                 findings.violation(
@@ -125,7 +127,7 @@ public final class MetadataRule {
             return;
         }
         mapping.fields().forEach((key, entry) -> {
-            if (RESERVED.matcher(key).lookingAt()) {
+            if (RESERVED_PREFIX.matcher(key).lookingAt()) {
                 findings.violation(
                         entry.key(),
                         path + "." + key,
@@ -133,15 +135,15 @@ public final class MetadataRule {
                                 + " are reserved for ensembled and for requests by kubectl: remove it");
             } else if (!SelectorRule.isKey(key)) {
                 SelectorRule.rejectKey(entry.key(), path + "." + key, findings);
-            } else if (labels && ServiceRule.isExposing(key)) {
+            } else if (isLabelMap && ServiceRule.isExposing(key)) {
                 findings.note(
                         entry.key(),
                         path + "." + key,
                         "is not copied to the Services: to publish the ensemble, move it to spec.service.labels");
             }
-            checkString(entry, path + "." + key, (value, at) -> {
-                if (labels && !SelectorRule.isValue(value.text())) {
-                    SelectorRule.rejectValue(value.location(), at, findings);
+            checkString(entry, path + "." + key, (value, valuePath) -> {
+                if (isLabelMap && !SelectorRule.isValue(value.text())) {
+                    SelectorRule.rejectValue(value.location(), valuePath, findings);
                 }
             });
         });

@@ -8,7 +8,7 @@ import java.util.List;
  * {@code metrics}. Without {@code metrics}, the user may configure any provider.
  */
 public final class MetricsRule implements SpecRule {
-    private static final List<String> SET_BY_METRICS =
+    private static final List<String> PROVIDER_KEYS =
             List.of("metricsProvider.className", "metricsProvider.httpHost", "metricsProvider.httpPort");
 
     @Override
@@ -20,7 +20,7 @@ public final class MetricsRule implements SpecRule {
     }
 
     private static void checkConflictingKeys(Mapping spec, Mapping config, Findings findings) {
-        SET_BY_METRICS.stream()
+        PROVIDER_KEYS.stream()
                 .filter(config.fields()::containsKey)
                 .filter(key -> !OwnedValues.isRepeated(key, spec))
                 .forEach(key -> findings.violation(

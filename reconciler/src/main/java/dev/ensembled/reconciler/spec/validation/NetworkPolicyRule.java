@@ -14,19 +14,19 @@ import java.util.Optional;
 public final class NetworkPolicyRule implements SpecRule {
     @Override
     public void check(Mapping spec, Findings findings) {
-        for (String list : List.of("clients", "metrics")) {
-            List<YamlNode> peers = spec.items("networkPolicy", list);
+        for (String listName : List.of("clients", "metrics")) {
+            List<YamlNode> peers = spec.items("networkPolicy", listName);
             for (int index = 0; index < peers.size(); index++) {
                 if (peers.get(index) instanceof Mapping peer) {
-                    checkPeer(peer, "spec.networkPolicy." + list + "[" + index + "]", findings);
+                    checkPeer(peer, "spec.networkPolicy." + listName + "[" + index + "]", findings);
                 }
             }
         }
     }
 
     private static void checkPeer(Mapping peer, String path, Findings findings) {
-        boolean selects = isSet(peer, "podSelector") || isSet(peer, "namespaceSelector");
-        if (selects == isSet(peer, "ipBlock")) {
+        boolean hasSelector = isSet(peer, "podSelector") || isSet(peer, "namespaceSelector");
+        if (hasSelector == isSet(peer, "ipBlock")) {
             findings.violation(
                     peer.location(),
                     path,
@@ -42,14 +42,15 @@ public final class NetworkPolicyRule implements SpecRule {
     private static void checkIpBlock(Mapping block, String path, Findings findings) {
         Optional<Scalar> cidr = block.scalar("cidr");
         cidr.ifPresent(range -> checkRange(range, path, findings));
-        Optional<AddressRange> whole = cidr.flatMap(range -> AddressRange.of(range.text()));
+        Optional<AddressRange> enclosingRange = cidr.flatMap(range -> AddressRange.of(range.text()));
         for (YamlNode item : block.items("except")) {
-            if (item instanceof Scalar except) {
-                checkRange(except, path, findings);
-                AddressRange.of(except.text())
-                        .flatMap(part -> whole.filter(range -> !range.strictlyContains(part)))
+            if (item instanceof Scalar exception) {
+                checkRange(exception, path, findings);
+                AddressRange.of(exception.text())
+                        .flatMap(
+                                excludedRange -> enclosingRange.filter(range -> !range.strictlyContains(excludedRange)))
                         .ifPresent(range -> findings.note(
-                                except.location(),
+                                exception.location(),
                                 path,
                                 "Kubernetes rejects an exception that is not a smaller range within " + range.network()
                                         + ": remove it"));
@@ -59,9 +60,9 @@ public final class NetworkPolicyRule implements SpecRule {
 
     private static void checkRange(Scalar range, String path, Findings findings) {
         if (AddressRange.isRange(range.text())) {
-            AddressRange.warning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
+            AddressRange.findWarning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
         } else {
-            findings.violation(range.location(), path, AddressRange.expected(range.text()));
+            findings.violation(range.location(), path, AddressRange.describeInvalidRange(range.text()));
         }
     }
 

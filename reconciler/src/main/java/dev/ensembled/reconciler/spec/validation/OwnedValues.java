@@ -16,7 +16,7 @@ import java.util.Optional;
  * local mode, where paths and ports differ.
  */
 public final class OwnedValues {
-    private static final Map<String, String> FIXED = Map.ofEntries(
+    private static final Map<String, String> FIXED_VALUES = Map.ofEntries(
             entry("dataDir", "/data"),
             entry("datadir.autocreate", "true"),
             entry("db.autocreate", "false"),
@@ -34,8 +34,8 @@ public final class OwnedValues {
     /** Whether a key of {@code config} only repeats what ensembled sets. */
     public static boolean isRepeated(String key, Mapping spec) {
         return of(key, spec)
-                .flatMap(own -> spec.scalar("config", key)
-                        .filter(given -> normalize(given.text()).equals(normalize(own))))
+                .flatMap(ownedValue -> spec.scalar("config", key)
+                        .filter(userValue -> normalize(userValue.text()).equals(normalize(ownedValue))))
                 .isPresent();
     }
 
@@ -46,21 +46,23 @@ public final class OwnedValues {
         return switch (key) {
             case "dataLogDir" -> Optional.of(sharesVolume ? "/data" : "/datalog");
             case "clientPort" ->
-                Optional.of(text(spec, "2181", "adopt", "ports", "client"))
-                        .filter(port -> !text(spec, "false", "tls", "client", "required")
+                Optional.of(readOrDefault(spec, "2181", "adopt", "ports", "client"))
+                        .filter(port -> !readOrDefault(spec, "false", "tls", "client", "required")
                                 .equals("true"));
             case "secureClientPort" ->
-                spec.mapping("tls", "client").map(tls -> text(tls, String.valueOf(ClientTls.DEFAULT_PORT), "port"));
-            case "sslQuorum" -> Optional.of(text(spec, "false", "tls", "quorum"));
+                spec.mapping("tls", "client")
+                        .map(tls -> readOrDefault(tls, String.valueOf(ClientTls.DEFAULT_PORT), "port"));
+            case "sslQuorum" -> Optional.of(readOrDefault(spec, "false", "tls", "quorum"));
             case "metricsProvider.className" -> spec.mapping("metrics").map(metrics -> MetricsSpec.PROVIDER);
             case "metricsProvider.httpHost" -> spec.mapping("metrics").map(metrics -> "0.0.0.0");
             case "metricsProvider.httpPort" ->
-                spec.mapping("metrics").map(metrics -> text(metrics, String.valueOf(MetricsSpec.DEFAULT_PORT), "port"));
-            default -> Optional.ofNullable(FIXED.get(key));
+                spec.mapping("metrics")
+                        .map(metrics -> readOrDefault(metrics, String.valueOf(MetricsSpec.DEFAULT_PORT), "port"));
+            default -> Optional.ofNullable(FIXED_VALUES.get(key));
         };
     }
 
-    private static String text(Mapping mapping, String defaultValue, String... path) {
+    private static String readOrDefault(Mapping mapping, String defaultValue, String... path) {
         return mapping.scalar(path).map(Scalar::text).orElse(defaultValue);
     }
 

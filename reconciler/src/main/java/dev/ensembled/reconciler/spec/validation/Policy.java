@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an installation permits ensembles to do, whatever their files ask for. Servers run with the permissions of a
- * namespace, and push access to the repository must not grant more than that. The defaults are therefore strict, and
- * only the daemon's configuration can relax them.
+ * What an installation permits ensembles to do, regardless of what their specs request. Servers run with the
+ * permissions of a namespace, and push access to the repository must not grant more than that. The defaults are
+ * therefore strict, and only the daemon's configuration can relax them.
  *
  * @param namespaces the namespaces that may contain ensembles; if empty, all except {@code kube-*} and the daemon's own
  * @param ownNamespace the daemon's namespace, if known
@@ -15,7 +15,7 @@ import java.util.Set;
  * @param jvmOptions which JVM options the servers may use
  * @param serviceAccounts the service accounts whose tokens pods may mount; {@code *} for any
  * @param secrets the Secrets that pods may read; {@code *} for any
- * @param exposure from where the client Service may be reachable
+ * @param exposure whether the client Service may be exposed outside the cluster
  * @param limit a further namespace restriction for the file's source; empty if the source has none, or the resource
  *     does not come from a file
  */
@@ -71,7 +71,7 @@ public record Policy(
             namespaces = Set.copyOf(namespaces);
         }
 
-        private Optional<String> whyNot(String namespace) {
+        private Optional<String> findNamespaceError(String namespace) {
             return namespaces.contains(namespace)
                     ? Optional.empty()
                     : Optional.of("the source " + source + " may touch only the namespaces "
@@ -100,15 +100,16 @@ public record Policy(
         ANY
     }
 
-    /** From where an ensemble may be reachable. */
+    /** Whether an ensemble may be exposed outside the cluster. */
     public enum Exposure {
         CLUSTER,
         EXTERNAL
     }
 
     /** Returns a copy that allows only the given namespaces. An empty set selects the default namespaces. */
-    public Policy in(Set<String> allowed) {
-        return new Policy(allowed, ownNamespace, podSecurity, jvmOptions, serviceAccounts, secrets, exposure, limit);
+    public Policy in(Set<String> allowedNamespaces) {
+        return new Policy(
+                allowedNamespaces, ownNamespace, podSecurity, jvmOptions, serviceAccounts, secrets, exposure, limit);
     }
 
     /**
@@ -128,7 +129,7 @@ public record Policy(
     }
 
     /** Returns the policy for the files of one source. An empty set allows all of the installation's namespaces. */
-    public Policy ofSource(String source, Set<String> allowed) {
+    public Policy ofSource(String source, Set<String> allowedNamespaces) {
         return new Policy(
                 namespaces,
                 ownNamespace,
@@ -137,15 +138,18 @@ public record Policy(
                 serviceAccounts,
                 secrets,
                 exposure,
-                allowed.isEmpty() ? Optional.empty() : Optional.of(new SourceLimit(source, allowed)));
+                allowedNamespaces.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new SourceLimit(source, allowedNamespaces)));
     }
 
     /** Returns why the source may not define ensembles in a namespace; empty if it may. */
-    Optional<String> whyNot(String namespace) {
-        return whyNotInInstallation(namespace).or(() -> limit.flatMap(sourceLimit -> sourceLimit.whyNot(namespace)));
+    Optional<String> findNamespaceError(String namespace) {
+        return findInstallationError(namespace)
+                .or(() -> limit.flatMap(sourceLimit -> sourceLimit.findNamespaceError(namespace)));
     }
 
-    private Optional<String> whyNotInInstallation(String namespace) {
+    private Optional<String> findInstallationError(String namespace) {
         if (namespaces.contains(namespace)) {
             return Optional.empty();
         }
@@ -161,7 +165,7 @@ public record Policy(
         return ownNamespace
                 .filter(namespace::equals)
                 .map(
-                        own -> "ensembles are not allowed in " + namespace
+                        daemonNamespace -> "ensembles are not allowed in " + namespace
                                 + ", the namespace of ensembled itself, unless the daemon's policy lists it (ENSEMBLED_NAMESPACES)");
     }
 

@@ -16,20 +16,20 @@ public final class RolloutRule implements SpecRule {
     public void check(Mapping spec, Findings findings) {
         Optional<Scalar> settle = spec.scalar("rollout", "settle");
         Optional<Scalar> deadline = spec.scalar("rollout", "progressDeadline");
-        Optional<Duration> settleTime = time(settle, DEFAULT_SETTLE);
-        Optional<Duration> deadlineTime = time(deadline, DEFAULT_DEADLINE);
+        Optional<Duration> settleTime = parseOrDefault(settle, DEFAULT_SETTLE);
+        Optional<Duration> deadlineTime = parseOrDefault(deadline, DEFAULT_DEADLINE);
         if (settleTime.isEmpty() || deadlineTime.isEmpty() || deadlineTime.get().compareTo(settleTime.get()) > 0) {
             return;
         }
-        Scalar written = deadline.or(() -> settle).orElseThrow();
+        Scalar reportedValue = deadline.or(() -> settle).orElseThrow();
         findings.violation(
-                written.location(),
+                reportedValue.location(),
                 deadline.isPresent() ? "spec.rollout.progressDeadline" : "spec.rollout.settle",
                 "progressDeadline (%s) must be longer than settle (%s): a restarted member must settle before the deadline"
                         .formatted(DurationText.format(deadlineTime.get()), DurationText.format(settleTime.get())));
     }
 
-    private static Optional<Duration> time(Optional<Scalar> scalar, Duration defaultValue) {
+    private static Optional<Duration> parseOrDefault(Optional<Scalar> scalar, Duration defaultValue) {
         return scalar.isEmpty()
                 ? Optional.of(defaultValue)
                 : DurationText.parse(scalar.get().text());

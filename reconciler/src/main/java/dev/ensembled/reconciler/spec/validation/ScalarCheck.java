@@ -61,7 +61,7 @@ final class ScalarCheck {
     }
 
     /** Describes the expected value for an error message. */
-    static String expected(FieldSchema schema) {
+    static String describeExpectedValue(FieldSchema schema) {
         if (schema.type().isEmpty()) {
             return "a single value";
         }
@@ -69,9 +69,9 @@ final class ScalarCheck {
             case "integer" -> "a whole number";
             case "boolean" -> "true or false";
             default ->
-                schema.allowed().isEmpty()
+                schema.enumValues().isEmpty()
                         ? schema.pattern().map(ScalarCheck::describePattern).orElse("a string")
-                        : String.join(" or ", schema.allowed());
+                        : String.join(" or ", schema.enumValues());
         };
     }
 
@@ -79,10 +79,10 @@ final class ScalarCheck {
         return PATTERN_DESCRIPTIONS.getOrDefault(pattern, "a string that matches " + pattern);
     }
 
-    private void require(Predicate<Scalar> condition, String expected, Scalar scalar, String path, String hint) {
+    private void require(Predicate<Scalar> condition, String expectation, Scalar scalar, String path, String hint) {
         if (!condition.test(scalar)) {
             findings.violation(
-                    scalar.location(), path, "must be " + expected + ", not " + Scalars.shown(scalar) + hint);
+                    scalar.location(), path, "must be " + expectation + ", not " + Scalars.shown(scalar) + hint);
         }
     }
 
@@ -102,18 +102,19 @@ final class ScalarCheck {
 
     private void checkString(Scalar scalar, FieldSchema schema, String path) {
         if (scalar.kind() != ScalarKind.STRING) {
-            boolean free = schema.pattern().isEmpty() && schema.allowed().isEmpty();
+            boolean isFreeText =
+                    schema.pattern().isEmpty() && schema.enumValues().isEmpty();
             findings.violation(
                     scalar.location(),
                     path,
-                    "must be " + expected(schema) + ", not " + scalar.describe()
-                            + (free ? Scalars.hint(scalar, ScalarKind.STRING) : ""));
+                    "must be " + describeExpectedValue(schema) + ", not " + scalar.describe()
+                            + (isFreeText ? Scalars.hint(scalar, ScalarKind.STRING) : ""));
             return;
         }
         if (!checkLength(scalar, schema, path)) {
             return;
         }
-        List<String> values = schema.allowed();
+        List<String> values = schema.enumValues();
         if (!values.isEmpty() && !values.contains(scalar.text())) {
             findings.violation(
                     scalar.location(),
@@ -121,9 +122,9 @@ final class ScalarCheck {
                     "must be " + String.join(" or ", values) + ", not " + Scalars.shown(scalar)
                             + Suggestion.didYouMean(scalar.text(), values));
         }
-        schema.pattern().ifPresent(form -> {
-            Pattern pattern = Pattern.compile(form);
-            require(value -> pattern.matcher(value.text()).matches(), describePattern(form), scalar, path, "");
+        schema.pattern().ifPresent(regex -> {
+            Pattern pattern = Pattern.compile(regex);
+            require(value -> pattern.matcher(value.text()).matches(), describePattern(regex), scalar, path, "");
         });
     }
 
@@ -133,10 +134,10 @@ final class ScalarCheck {
         if (length > max) {
             findings.violation(scalar.location(), path, "must have at most " + max + " characters, not " + length);
         }
-        boolean longEnough = length >= schema.minLength().orElse(0);
-        if (!longEnough) {
-            require(value -> false, expected(schema), scalar, path, "");
+        boolean isLongEnough = length >= schema.minLength().orElse(0);
+        if (!isLongEnough) {
+            require(value -> false, describeExpectedValue(schema), scalar, path, "");
         }
-        return length <= max && longEnough;
+        return length <= max && isLongEnough;
     }
 }

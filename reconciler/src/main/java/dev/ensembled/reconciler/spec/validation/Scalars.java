@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads numbers and booleans only in the spelling on which all YAML parsers agree. YAML 1.1 also reads {@code yes},
- * {@code 010}, {@code 1_000} and {@code 1:30} as booleans and numbers, and YAML 1.2 does not.
+ * Reads numbers and booleans only in the forms that all YAML parsers agree on. YAML 1.1 also reads {@code yes}, {@code
+ * 010}, {@code 1_000} and {@code 1:30} as booleans and numbers, and YAML 1.2 does not.
  */
 public final class Scalars {
     private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9][0-9]*)");
@@ -34,16 +34,16 @@ public final class Scalars {
     }
 
     /** Returns a message suffix that shows how to write the intended value; empty if there is no likely correction. */
-    public static String hint(Scalar scalar, ScalarKind expected) {
-        boolean quoted = scalar.kind() == ScalarKind.STRING;
-        if (expected == ScalarKind.STRING) {
-            return quoted ? "" : ": put it in quotes";
+    public static String hint(Scalar scalar, ScalarKind expectedKind) {
+        boolean isQuoted = scalar.kind() == ScalarKind.STRING;
+        if (expectedKind == ScalarKind.STRING) {
+            return isQuoted ? "" : ": put it in quotes";
         }
-        String value = expected == ScalarKind.BOOLEAN ? booleanOf(scalar.text()) : numberOf(scalar);
-        return value.isEmpty() ? "" : ": write " + value + (quoted ? " without quotes" : "");
+        String value = expectedKind == ScalarKind.BOOLEAN ? suggestBoolean(scalar.text()) : suggestNumber(scalar);
+        return value.isEmpty() ? "" : ": write " + value + (isQuoted ? " without quotes" : "");
     }
 
-    private static String booleanOf(String text) {
+    private static String suggestBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on" -> "true";
             case "false", "no", "off" -> "false";
@@ -51,7 +51,7 @@ public final class Scalars {
         };
     }
 
-    private static String numberOf(Scalar scalar) {
+    private static String suggestNumber(Scalar scalar) {
         String digits = scalar.text().replace("_", "");
         if (!DIGITS.matcher(digits).matches()) {
             return "";

@@ -24,8 +24,8 @@ record ScheduleCheck(String verb, Findings findings) {
     private static final Pattern SHORT_NAME = Pattern.compile("[A-Za-z]{2,4}|([A-Za-z]{3})?[-+][0-9:]+");
 
     private static final Pattern ZONE_PREFIX = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
-    private static final Pattern CLOCK = Pattern.compile("([01]?[0-9]|2[0-3]):([0-5][0-9])");
-    private static final Pattern REVERSED = Pattern.compile("Etc/GMT([-+])([0-9]+)");
+    private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):([0-5][0-9])");
+    private static final Pattern ETC_GMT_ZONE = Pattern.compile("Etc/GMT([-+])([0-9]+)");
 
     /** Checks the fields {@code cron} and {@code timeZone}; the path ends with a dot. */
     void check(Mapping schedule, String path) {
@@ -62,14 +62,14 @@ record ScheduleCheck(String verb, Findings findings) {
     private static Optional<String> explainOtherSyntax(String text) {
         List<String> fields = List.of(text.split("\\s+", -1));
         Matcher zone = ZONE_PREFIX.matcher(text);
-        Matcher clock = CLOCK.matcher(text);
+        Matcher timeOfDay = TIME_OF_DAY.matcher(text);
         if (zone.matches()) {
             return Optional.of("the time zone is a separate field: write timeZone: " + zone.group(1) + ", and cron: \""
                     + zone.group(2) + "\"");
         }
-        if (clock.matches()) {
-            return Optional.of("write \"" + Integer.parseInt(clock.group(2)) + " " + Integer.parseInt(clock.group(1))
-                    + " * * *\" for that time of each day");
+        if (timeOfDay.matches()) {
+            return Optional.of("write \"" + Integer.parseInt(timeOfDay.group(2)) + " "
+                    + Integer.parseInt(timeOfDay.group(1)) + " * * *\" for that time of each day");
         }
         if (CronSchedule.isValid("@" + text)) {
             return Optional.of("write \"@" + text + "\"");
@@ -86,52 +86,52 @@ record ScheduleCheck(String verb, Findings findings) {
      */
     private static String explainExtraFields(List<String> fields) {
         // In the AWS syntax, one of the two day fields (the third or the fifth) is a question mark.
-        boolean year = fields.size() == 6
+        boolean hasYear = fields.size() == 6
                 && (fields.get(2).equals("?") || fields.get(4).equals("?"));
-        String withoutFirst = String.join(" ", fields.subList(1, 6));
-        boolean seconds = !year && CronSchedule.isValid(withoutFirst);
-        String five = seconds ? withoutFirst : String.join(" ", fields.subList(0, 5));
+        String expressionAfterSeconds = String.join(" ", fields.subList(1, 6));
+        boolean hasSeconds = !hasYear && CronSchedule.isValid(expressionAfterSeconds);
+        String expression = hasSeconds ? expressionAfterSeconds : String.join(" ", fields.subList(0, 5));
         String cause = "it has " + fields.size() + " fields, and there is no field for seconds, a year or a command";
-        if (!CronSchedule.isValid(five)) {
+        if (!CronSchedule.isValid(expression)) {
             return cause;
         }
         // Quartz and AWS number the days of the week from 1.
-        boolean numbered = fields.contains("?") && five.matches(".* \\S*[0-9]\\S*");
-        return cause + ": write \"" + CronSchedule.fields(five) + "\""
-                + (numbered ? ", and check the day of the week: 1 is Monday" : "");
+        boolean hasNumericWeekday = fields.contains("?") && expression.matches(".* \\S*[0-9]\\S*");
+        return cause + ": write \"" + CronSchedule.fields(expression) + "\""
+                + (hasNumericWeekday ? ", and check the day of the week: 1 is Monday" : "");
     }
 
     private void checkTimeZone(Scalar zone, String path) {
-        Set<String> known = ZoneId.getAvailableZoneIds();
+        Set<String> zoneIds = ZoneId.getAvailableZoneIds();
         // Newer Java versions also accept EST, but as Panama's time zone, which has no daylight saving time.
-        if (!known.contains(zone.text()) || ZoneId.SHORT_IDS.containsKey(zone.text())) {
+        if (!zoneIds.contains(zone.text()) || ZoneId.SHORT_IDS.containsKey(zone.text())) {
             findings.violation(
                     zone.location(),
                     path,
-                    "must be an IANA time zone, such as Europe/Berlin or UTC" + hint(zone.text()));
+                    "must be an IANA time zone, such as Europe/Berlin or UTC" + suggestTimeZone(zone.text()));
         }
-        Matcher offset = REVERSED.matcher(zone.text());
+        Matcher offset = ETC_GMT_ZONE.matcher(zone.text());
         if (offset.matches() && !offset.group(2).equals("0")) {
-            boolean behind = offset.group(1).equals("+");
+            boolean isBehindUtc = offset.group(1).equals("+");
             findings.note(
                     zone.location(),
                     path,
-                    "is " + offset.group(2) + " h " + (behind ? "behind" : "ahead of")
+                    "is " + offset.group(2) + " h " + (isBehindUtc ? "behind" : "ahead of")
                             + " UTC: the signs of these names are reversed");
         }
     }
 
     /** Abbreviations and offsets get no spelling suggestion, because the closest match can be hours away. */
-    private static String hint(String zone) {
-        Set<String> known = ZoneId.getAvailableZoneIds();
-        if (SHORT_NAME.matcher(zone).matches() && known.stream().noneMatch(zone::equalsIgnoreCase)) {
+    private static String suggestTimeZone(String zone) {
+        Set<String> zoneIds = ZoneId.getAvailableZoneIds();
+        if (SHORT_NAME.matcher(zone).matches() && zoneIds.stream().noneMatch(zone::equalsIgnoreCase)) {
             return ". Short names and offsets are ambiguous: write the zone of a city, such as America/New_York for Eastern Time";
         }
         String city = "/" + zone.replace(' ', '_').toLowerCase(Locale.ROOT);
-        return known.stream()
+        return zoneIds.stream()
                 .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(city))
                 .min(Comparator.naturalOrder())
                 .map(name -> ": did you mean " + name + "?")
-                .orElseGet(() -> Suggestion.didYouMean(zone, known));
+                .orElseGet(() -> Suggestion.didYouMean(zone, zoneIds));
     }
 }

@@ -20,18 +20,18 @@ public final class SchemaCheck {
     private static final Pattern LINE = Pattern.compile("(?m)^\\h*+([A-Za-z][\\w.]*+)\\h*+[=:]\\h*+[^#\\s]++(?:\\h|$)");
 
     private final Findings findings;
-    private final ScalarCheck scalars;
-    private final Function<String, Optional<String>> places;
+    private final ScalarCheck scalarCheck;
+    private final Function<String, Optional<String>> replacements;
 
     /**
      * Creates a check.
      *
-     * @param places maps the spec path of a field known from other tools to the field to use instead
+     * @param replacements maps the spec path of a field that other tools use to the field to use instead
      */
-    public SchemaCheck(Findings findings, Function<String, Optional<String>> places) {
+    public SchemaCheck(Findings findings, Function<String, Optional<String>> replacements) {
         this.findings = findings;
-        this.scalars = new ScalarCheck(findings);
-        this.places = places;
+        this.scalarCheck = new ScalarCheck(findings);
+        this.replacements = replacements;
     }
 
     public void check(YamlNode node, FieldSchema schema, String path) {
@@ -49,7 +49,7 @@ public final class SchemaCheck {
         if (!(node instanceof Mapping mapping)) {
             String hint = lineHint(node);
             if (hint.isEmpty() && node instanceof Scalar value) {
-                hint = SectionHints.forValue(path, value, schema, this::accepts);
+                hint = SectionHints.suggestForValue(path, value, schema, this::accepts);
             }
             findings.violation(
                     node.location(), path, "must be a mapping of fields to values, not " + node.describe() + hint);
@@ -85,12 +85,12 @@ public final class SchemaCheck {
     }
 
     private void checkFields(Mapping mapping, FieldSchema schema, String path) {
-        Set<String> known = schema.fields();
+        Set<String> knownFields = schema.fields();
         mapping.fields().forEach((key, field) -> {
-            if (known.contains(key)) {
+            if (knownFields.contains(key)) {
                 check(field.value(), schema.field(key), path + "." + key);
             } else {
-                String hint = findings.full() ? "" : hint(path + "." + key, field.value(), mapping, schema);
+                String hint = findings.isFull() ? "" : suggestField(path + "." + key, field.value(), mapping, schema);
                 findings.violation(field.key(), path + "." + key, "unknown field" + hint);
             }
         });
@@ -108,31 +108,33 @@ public final class SchemaCheck {
      * Suggests a replacement for an unknown field. A similar name is suggested only if it is unset and accepts the
      * value.
      */
-    private String hint(String path, YamlNode value, Mapping mapping, FieldSchema schema) {
+    private String suggestField(String path, YamlNode value, Mapping mapping, FieldSchema schema) {
         String key = path.substring(path.lastIndexOf('.') + 1);
-        Optional<String> switchHint = SectionHints.forSwitch(path.substring(0, path.lastIndexOf('.')), key, value);
+        Optional<String> switchHint =
+                SectionHints.suggestForSwitch(path.substring(0, path.lastIndexOf('.')), key, value);
         if (switchHint.isPresent()) {
             return switchHint.get();
         }
-        Optional<String> place = places.apply(path.substring(path.indexOf('.') + 1));
-        if (place.isPresent()) {
-            return ": use spec." + place.get();
+        Optional<String> replacement = replacements.apply(path.substring(path.indexOf('.') + 1));
+        if (replacement.isPresent()) {
+            return ": use spec." + replacement.get();
         }
-        Optional<String> similar = Suggestion.closest(key, schema.fields()).or(() -> schema.fields().stream()
+        Optional<String> similarName = Suggestion.closest(key, schema.fields()).or(() -> schema.fields().stream()
                 .filter(name -> key.length() > 3 && name.startsWith(key))
                 .findFirst());
-        if (similar.filter(mapping.fields()::containsKey).isPresent()) {
-            return ": " + similar.get() + " is set as well, remove this one";
+        if (similarName.filter(mapping.fields()::containsKey).isPresent()) {
+            return ": " + similarName.get() + " is set as well, remove this one";
         }
-        return similar.filter(name -> accepts(schema.field(name), value))
+        return similarName
+                .filter(name -> accepts(schema.field(name), value))
                 .map(name -> ": did you mean " + name + "?")
                 .orElse("");
     }
 
     private boolean accepts(FieldSchema field, YamlNode value) {
-        Findings trial = new Findings("");
-        new SchemaCheck(trial, places).check(value, field, "");
-        return trial.violations().stream()
+        Findings probeFindings = new Findings("");
+        new SchemaCheck(probeFindings, replacements).check(value, field, "");
+        return probeFindings.violations().stream()
                 .noneMatch(violation -> violation.field().isEmpty());
     }
 
@@ -169,7 +171,7 @@ public final class SchemaCheck {
 
     private void checkScalar(YamlNode node, FieldSchema schema, String path) {
         if (node instanceof Scalar scalar) {
-            scalars.check(scalar, schema, path);
+            scalarCheck.check(scalar, schema, path);
         } else {
             String hint = node instanceof Mapping mapping
                             && schema.type().isEmpty()
@@ -180,7 +182,7 @@ public final class SchemaCheck {
             findings.violation(
                     node.location(),
                     path,
-                    "must be " + ScalarCheck.expected(schema) + ", not " + node.describe() + hint);
+                    "must be " + ScalarCheck.describeExpectedValue(schema) + ", not " + node.describe() + hint);
         }
     }
 }

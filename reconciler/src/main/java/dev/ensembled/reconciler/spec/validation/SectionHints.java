@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  */
 final class SectionHints {
     /** The sections whose presence enables a feature, each with its shortest form. */
-    private static final Map<String, String> TURNED_ON = Map.of(
+    private static final Map<String, String> ENABLING_SNIPPETS = Map.of(
             "spec.backup", "backup: {}",
             "spec.metrics", "metrics: {}",
             "spec.networkPolicy", "networkPolicy: {}",
@@ -34,41 +34,47 @@ final class SectionHints {
             "spec.storage", "size",
             "spec.storage.log", "size");
 
-    private static final Set<String> ON = Set.of("true", "yes", "on", "enabled", "enable", "1");
-    private static final Set<String> OFF =
+    private static final Set<String> TRUE_WORDS = Set.of("true", "yes", "on", "enabled", "enable", "1");
+    private static final Set<String> FALSE_WORDS =
             Set.of("false", "no", "off", "disabled", "disable", "none", "never", "suspend", "suspended", "paused", "0");
 
     private SectionHints() {}
 
     /** Returns the hint for an unknown field such as {@code enabled}; empty if the field is not an on/off switch. */
-    static Optional<String> forSwitch(String section, String key, YamlNode value) {
-        if (!TURNED_ON.containsKey(section)) {
+    static Optional<String> suggestForSwitch(String section, String key, YamlNode value) {
+        if (!ENABLING_SNIPPETS.containsKey(section)) {
             return Optional.empty();
         }
-        return meansOn(key).map(positive -> {
-            Optional<Boolean> set = value instanceof Scalar scalar ? meansOn(scalar.text()) : Optional.empty();
-            String on = "remove this field, " + TURNED_ON.get(section) + " turns it on";
+        return parseSwitch(key).map(keyEnables -> {
+            Optional<Boolean> switchValue =
+                    value instanceof Scalar scalar ? parseSwitch(scalar.text()) : Optional.empty();
+            String enableHint = "remove this field, " + ENABLING_SNIPPETS.get(section) + " turns it on";
             return ": "
-                    + set.map(yes -> yes.equals(positive) ? on : howToDisable(section))
-                            .orElse(on + "; " + howToDisable(section));
+                    + switchValue
+                            .map(isOn -> isOn.equals(keyEnables) ? enableHint : describeDisabling(section))
+                            .orElse(enableHint + "; " + describeDisabling(section));
         });
     }
 
     /**
      * Returns the hint for a scalar in place of a mapping.
      *
-     * @param accepts whether a field accepts a value
+     * @param acceptsValue whether a field accepts a value
      */
-    static String forValue(
-            String section, Scalar value, FieldSchema schema, BiPredicate<FieldSchema, YamlNode> accepts) {
-        Optional<Boolean> on = meansOn(value.text()).filter(any -> TURNED_ON.containsKey(section));
-        if (on.isPresent()) {
-            return ": " + (on.get() ? TURNED_ON.get(section) + " turns it on" : howToDisable(section));
+    static String suggestForValue(
+            String section, Scalar value, FieldSchema schema, BiPredicate<FieldSchema, YamlNode> acceptsValue) {
+        Optional<Boolean> switchValue =
+                parseSwitch(value.text()).filter(ignored -> ENABLING_SNIPPETS.containsKey(section));
+        if (switchValue.isPresent()) {
+            return ": "
+                    + (switchValue.get()
+                            ? ENABLING_SNIPPETS.get(section) + " turns it on"
+                            : describeDisabling(section));
         }
         String name = section.substring(section.lastIndexOf('.') + 1);
         String field = MAIN_FIELD.get(section);
         if (field != null
-                && accepts.test(schema.field(field), value)
+                && acceptsValue.test(schema.field(field), value)
                 && (!field.equals("cron") || CronSchedule.isValid(value.text()))) {
             return ": write " + name + ": {" + field + ": " + Scalars.shown(value) + "}";
         }
@@ -77,12 +83,14 @@ final class SectionHints {
                 : ": write {FIELD: VALUE}, with the fields " + String.join(", ", schema.fields());
     }
 
-    private static String howToDisable(String section) {
+    private static String describeDisabling(String section) {
         return "to turn it off, leave out " + section + " with all its fields";
     }
 
-    private static Optional<Boolean> meansOn(String text) {
+    private static Optional<Boolean> parseSwitch(String text) {
         String word = text.toLowerCase(Locale.ROOT);
-        return ON.contains(word) || OFF.contains(word) ? Optional.of(ON.contains(word)) : Optional.empty();
+        return TRUE_WORDS.contains(word) || FALSE_WORDS.contains(word)
+                ? Optional.of(TRUE_WORDS.contains(word))
+                : Optional.empty();
     }
 }

@@ -95,34 +95,34 @@ public final class SelectorRule implements SpecRule {
                         + " and begin and end with a letter or digit");
     }
 
-    private static Optional<String> findError(Mapping item, String list) {
+    private static Optional<String> findError(Mapping item, String listName) {
         String operator = item.string("operator").map(Scalar::text).orElse("");
-        if (list.equals("matchExpressions") && !operator.isEmpty()) {
+        if (listName.equals("matchExpressions") && !operator.isEmpty()) {
             boolean hasValues = !item.items("values").isEmpty();
             return hasValues != VALUELESS_OPERATORS.contains(operator)
                     ? Optional.empty()
                     : Optional.of((hasValues ? "must have no values with " : "must have values with ") + operator);
         }
-        return list.equals("tolerations") ? findTolerationError(item, operator) : Optional.empty();
+        return listName.equals("tolerations") ? findTolerationError(item, operator) : Optional.empty();
     }
 
     private static Optional<String> findTolerationError(Mapping toleration, String operator) {
-        if (operator.equals("Exists") && has(toleration, "value")) {
+        if (operator.equals("Exists") && hasValue(toleration, "value")) {
             return Optional.of("must have no value with the operator Exists: remove the value, or use Equal");
         }
-        if (!operator.equals("Exists") && !has(toleration, "key")) {
+        if (!operator.equals("Exists") && !hasValue(toleration, "key")) {
             return Optional.of("must have a key; only the operator Exists can be without one, for all taints");
         }
-        boolean evicts = toleration
+        boolean isNoExecute = toleration
                 .scalar("effect")
                 .filter(effect -> effect.text().equals("NoExecute"))
                 .isPresent();
-        return toleration.scalar("tolerationSeconds").isPresent() && !evicts
+        return toleration.scalar("tolerationSeconds").isPresent() && !isNoExecute
                 ? Optional.of("must have the effect NoExecute with tolerationSeconds")
                 : Optional.empty();
     }
 
-    private static boolean has(Mapping toleration, String field) {
+    private static boolean hasValue(Mapping toleration, String field) {
         return toleration.scalar(field).filter(text -> !text.text().isEmpty()).isPresent();
     }
 }

@@ -21,22 +21,23 @@ public record ServerPorts(Map<String, String> byUse) {
 
     public static ServerPorts of(Mapping spec) {
         Map<String, String> ports = new LinkedHashMap<>();
-        ports.put("clients", text(spec, Ports.USUAL.client(), "adopt", "ports", "client"));
-        ports.put("the quorum", text(spec, Ports.USUAL.quorum(), "adopt", "ports", "quorum"));
-        ports.put("leader elections", text(spec, Ports.USUAL.election(), "adopt", "ports", "election"));
+        ports.put("clients", readPort(spec, Ports.USUAL.client(), "adopt", "ports", "client"));
+        ports.put("the quorum", readPort(spec, Ports.USUAL.quorum(), "adopt", "ports", "quorum"));
+        ports.put("leader elections", readPort(spec, Ports.USUAL.election(), "adopt", "ports", "election"));
         spec.scalar("config", "admin.enableServer")
                 .filter(enabled -> enabled.text().equals("true"))
-                .ifPresent(enabled -> ports.put("the AdminServer", text(spec, 8080, "config", "admin.serverPort")));
+                .ifPresent(enabled -> ports.put("the AdminServer", readPort(spec, 8080, "config", "admin.serverPort")));
         spec.scalar("config", "observerMasterPort")
                 .ifPresent(port -> ports.put("config.observerMasterPort", port.text()));
         spec.mapping("metrics")
-                .ifPresent(metrics -> ports.put(METRICS, text(spec, MetricsSpec.DEFAULT_PORT, "metrics", "port")));
+                .ifPresent(metrics -> ports.put(METRICS, readPort(spec, MetricsSpec.DEFAULT_PORT, "metrics", "port")));
         spec.mapping("tls", "client")
-                .ifPresent(tls -> ports.put(CLIENT_TLS, text(spec, ClientTls.DEFAULT_PORT, "tls", "client", "port")));
+                .ifPresent(
+                        tls -> ports.put(CLIENT_TLS, readPort(spec, ClientTls.DEFAULT_PORT, "tls", "client", "port")));
         return new ServerPorts(ports);
     }
 
-    private static String text(Mapping spec, int defaultPort, String... path) {
+    private static String readPort(Mapping spec, int defaultPort, String... path) {
         return spec.scalar(path).map(Scalar::text).orElse(Integer.toString(defaultPort));
     }
 
@@ -51,19 +52,19 @@ public record ServerPorts(Map<String, String> byUse) {
     }
 
     private static void check(Mapping spec, String use, Findings findings, String... path) {
-        spec.mapping(path).ifPresent(part -> {
-            Location location = part.scalar("port").map(Scalar::location).orElse(part.location());
-            of(spec).conflictingUse(use)
-                    .ifPresent(other -> findings.violation(
+        spec.mapping(path).ifPresent(section -> {
+            Location location = section.scalar("port").map(Scalar::location).orElse(section.location());
+            of(spec).findConflictingUse(use)
+                    .ifPresent(otherUse -> findings.violation(
                             location,
                             "spec." + String.join(".", path) + ".port",
-                            "is the port of " + other + ": use another port"));
+                            "is the port of " + otherUse + ": use another port"));
         });
     }
 
-    private Optional<String> conflictingUse(String use) {
+    private Optional<String> findConflictingUse(String use) {
         return byUse.entrySet().stream()
-                .filter(other -> !other.getKey().equals(use) && other.getValue().equals(byUse.get(use)))
+                .filter(entry -> !entry.getKey().equals(use) && entry.getValue().equals(byUse.get(use)))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

@@ -47,15 +47,15 @@ final class ServiceLinks {
     private ServiceLinks() {}
 
     /** The conflict that an ensemble's name can cause; empty if there is none. */
-    static Optional<String> conflict(String name) {
+    static Optional<String> findConflict(String name) {
         if (!APPLICATIONS.contains(name)) {
             return Optional.empty();
         }
         String variable = name.toUpperCase(Locale.ROOT).replace('-', '_') + "_PORT";
-        String better = name.equals("zookeeper") ? "kafka-zk" : name + "-zk";
+        String suggestedName = name.equals("zookeeper") ? "kafka-zk" : name + "-zk";
         return Optional.of(
                 "a Service of this name sets " + variable + "=tcp://... in every pod of its namespace without"
                         + " enableServiceLinks: false, and images that read " + variable
-                        + " as a setting fail to start: prefer a name such as " + better);
+                        + " as a setting fail to start: prefer a name such as " + suggestedName);
     }
 }

@@ -20,7 +20,7 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
     private static final int MAX_ANNOTATION_LENGTH = 4096;
     private static final Set<String> EXTERNAL_TYPES = Set.of("NodePort", "LoadBalancer");
 
-    private static final Set<String> OWNED = Set.of(
+    private static final Set<String> OWNED_KEYS = Set.of(
             "app.kubernetes.io/name",
             "app.kubernetes.io/instance",
             "app.kubernetes.io/component",
@@ -31,7 +31,7 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
             "kustomize.toolkit.fluxcd.io/reconcile");
 
     /** Prefixes of the labels and annotations that make well-known controllers expose a Service of any type. */
-    private static final List<String> EXPOSING = List.of(
+    private static final List<String> EXPOSING_PREFIXES = List.of(
             "cloud.google.com/neg",
             "external-dns.alpha.kubernetes.io/",
             "io.cilium/global-service",
@@ -49,7 +49,7 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
 
     /** Whether a label or annotation with this key makes a well-known controller publish a Service. */
     public static boolean isExposing(String key) {
-        return EXPOSING.stream().anyMatch(key.toLowerCase(Locale.ROOT)::startsWith);
+        return EXPOSING_PREFIXES.stream().anyMatch(key.toLowerCase(Locale.ROOT)::startsWith);
     }
 
     @Override
@@ -57,16 +57,17 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
         spec.string("service", "type")
                 .filter(type -> EXTERNAL_TYPES.contains(type.text()))
                 .ifPresent(type -> checkExposure(spec, type.location(), "spec.service.type", findings));
-        for (String map : List.of("labels", "annotations")) {
-            spec.mapping("service", map).ifPresent(entries -> entries.fields()
-                    .forEach(
-                            (key, field) -> checkEntry(spec, key, field, "spec.service." + map + "." + key, findings)));
+        for (String mapName : List.of("labels", "annotations")) {
+            spec.mapping("service", mapName).ifPresent(entries -> entries.fields()
+                    .forEach((key, field) ->
+                            checkEntry(spec, key, field, "spec.service." + mapName + "." + key, findings)));
         }
         checkSourceRanges(spec, findings);
     }
 
     private void checkEntry(Mapping spec, String key, Field field, String path, Findings findings) {
-        if (OWNED.contains(key) || MetadataRule.RESERVED.matcher(key).lookingAt()) {
+        if (OWNED_KEYS.contains(key)
+                || MetadataRule.RESERVED_PREFIX.matcher(key).lookingAt()) {
             findings.violation(field.key(), path, "ensembled owns this key: remove it");
         } else if (isExposing(key)) {
             checkExposure(spec, field.key(), path, findings);
@@ -105,9 +106,10 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
         for (YamlNode item : ranges) {
             if (item instanceof Scalar range) {
                 if (AddressRange.isRange(range.text()) && !AddressRange.hasLeadingZero(range.text())) {
-                    AddressRange.warning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
+                    AddressRange.findWarning(range.text())
+                            .ifPresent(text -> findings.note(range.location(), path, text));
                 } else {
-                    findings.violation(range.location(), path, AddressRange.expected(range.text()));
+                    findings.violation(range.location(), path, AddressRange.describeInvalidRange(range.text()));
                 }
             }
         }

@@ -7,8 +7,8 @@ import java.math.BigDecimal;
 /** Checks that volumes are large enough, and warns if they will be deleted with their servers. */
 public final class StorageRule implements SpecRule {
     /**
-     * ZooKeeper preallocates 64 MiB for each file of its log, and opens the next file before it deletes the previous
-     * one.
+     * ZooKeeper preallocates 64 MiB for each transaction log file, and opens the next file before it deletes the
+     * previous one.
      */
     private static final BigDecimal MIN_SIZE = BigDecimal.valueOf(128L * 1024 * 1024);
 
@@ -17,9 +17,9 @@ public final class StorageRule implements SpecRule {
         checkSize(spec, findings, "storage", "size");
         checkSize(spec, findings, "storage", "log", "size");
         spec.string("storage", "deletionPolicy")
-                .filter(deletion -> deletion.text().equals("Delete"))
-                .ifPresent(deletion -> findings.note(
-                        deletion.location(),
+                .filter(policy -> policy.text().equals("Delete"))
+                .ifPresent(policy -> findings.note(
+                        policy.location(),
                         "spec.storage.deletionPolicy",
                         "the volumes of removed members are deleted on scale down, and with deletionPolicy: Delete all volumes"
                                 + " are deleted when the ensemble is removed"));

@@ -17,11 +17,11 @@ public final class Suggestion {
     private Suggestion() {}
 
     /** Returns the closest known name within a small edit distance, ignoring case. */
-    public static Optional<String> closest(String word, Collection<String> known) {
+    public static Optional<String> closest(String word, Collection<String> knownNames) {
         if (word.length() > MAX_WORD_LENGTH) {
             return Optional.empty();
         }
-        return known.stream()
+        return knownNames.stream()
                 .filter(name -> Math.abs(name.length() - word.length()) <= maxDistance(word, name))
                 .map(name -> new Candidate(name, distance(word, name)))
                 .filter(candidate -> candidate.distance() <= maxDistance(word, candidate.name()))
@@ -30,15 +30,17 @@ public final class Suggestion {
     }
 
     /** Returns a "did you mean" suffix for a message, or an empty string. */
-    public static String didYouMean(String word, Collection<String> known) {
-        return closest(word, known).map(name -> ": did you mean " + name + "?").orElse("");
+    public static String didYouMean(String word, Collection<String> knownNames) {
+        return closest(word, knownNames)
+                .map(name -> ": did you mean " + name + "?")
+                .orElse("");
     }
 
     /** Returns a "did you mean" suffix for a key. Keys that the mapping already has are not suggested. */
-    public static String didYouMean(String key, Collection<String> known, Mapping mapping) {
+    public static String didYouMean(String key, Collection<String> knownNames, Mapping mapping) {
         return didYouMean(
                 key,
-                known.stream()
+                knownNames.stream()
                         .filter(name -> !mapping.fields().containsKey(name))
                         .toList());
     }
@@ -51,26 +53,27 @@ public final class Suggestion {
     private static int distance(String from, String to) {
         String a = from.toLowerCase(Locale.ROOT);
         String b = to.toLowerCase(Locale.ROOT);
-        int[] beforePrevious = new int[b.length() + 1];
-        int[] previous = new int[b.length() + 1];
-        Arrays.setAll(previous, column -> column);
+        int[] secondLastRow = new int[b.length() + 1];
+        int[] previousRow = new int[b.length() + 1];
+        Arrays.setAll(previousRow, column -> column);
         for (int row = 1; row <= a.length(); row++) {
-            int[] current = new int[b.length() + 1];
-            current[0] = row;
+            int[] currentRow = new int[b.length() + 1];
+            currentRow[0] = row;
             for (int column = 1; column <= b.length(); column++) {
-                int replaced = previous[column - 1] + (a.charAt(row - 1) == b.charAt(column - 1) ? 0 : 1);
-                current[column] = Math.min(replaced, Math.min(previous[column], current[column - 1]) + 1);
-                if (swapped(a, row, b, column)) {
-                    current[column] = Math.min(current[column], beforePrevious[column - 2] + 1);
+                int substitutionCost = previousRow[column - 1] + (a.charAt(row - 1) == b.charAt(column - 1) ? 0 : 1);
+                currentRow[column] =
+                        Math.min(substitutionCost, Math.min(previousRow[column], currentRow[column - 1]) + 1);
+                if (isTransposition(a, row, b, column)) {
+                    currentRow[column] = Math.min(currentRow[column], secondLastRow[column - 2] + 1);
                 }
             }
-            beforePrevious = previous;
-            previous = current;
+            secondLastRow = previousRow;
+            previousRow = currentRow;
         }
-        return previous[b.length()];
+        return previousRow[b.length()];
     }
 
-    private static boolean swapped(String a, int row, String b, int column) {
+    private static boolean isTransposition(String a, int row, String b, int column) {
         return row > 1
                 && column > 1
                 && a.charAt(row - 1) == b.charAt(column - 2)

@@ -23,8 +23,8 @@ public final class TlsRule implements SpecRule {
         if (spec.scalar("tls", "quorum").filter(TlsRule::isTrue).isEmpty()) {
             TlsSpec.OF_ADMIN_SERVER.forEach(key -> spec.scalar("config", key)
                     .filter(TlsRule::isTrue)
-                    .ifPresent(enabled -> findings.violation(
-                            enabled.location(),
+                    .ifPresent(flag -> findings.violation(
+                            flag.location(),
                             "spec.config." + key,
                             "the AdminServer uses the quorum certificate: set spec.tls.quorum to"
                                     + " true, or remove this key")));

@@ -15,8 +15,8 @@ public final class VersionRule implements SpecRule {
     /** Floating tags, which point to a new image after each release. */
     private static final Pattern FLOATING_TAG = Pattern.compile("[^0-9]*|v?3(\\.[0-9]+)?(-.*)?");
 
-    private static final int[] OLDEST = {3, 8, 0};
-    private static final int[] LOSES_DATA = {3, 9, 3};
+    private static final int[] MIN_VERSION = {3, 8, 0};
+    private static final int[] DATA_LOSS_VERSION = {3, 9, 3};
     private static final int[] NEWEST_SERIES = {3, 9, Integer.MAX_VALUE};
 
     @Override
@@ -32,24 +32,25 @@ public final class VersionRule implements SpecRule {
 
     /** Whether ensembled supports a version, given as three numbers with an optional suffix. */
     public static boolean isSupported(String version) {
-        int[] numbers = numbers(version);
-        return Arrays.compare(numbers, OLDEST) >= 0 && !Arrays.equals(numbers, LOSES_DATA);
+        int[] numbers = parseVersion(version);
+        return Arrays.compare(numbers, MIN_VERSION) >= 0 && !Arrays.equals(numbers, DATA_LOSS_VERSION);
     }
 
     private static void checkSupported(Scalar version, Findings findings) {
-        int[] numbers = numbers(version.text());
-        String plain = version.text().replaceFirst("^0*([0-9]+)\\.0*([0-9]+)\\.0*([0-9]+)", "$1.$2.$3");
-        if (!plain.equals(version.text())) {
+        int[] numbers = parseVersion(version.text());
+        String normalizedVersion = version.text().replaceFirst("^0*([0-9]+)\\.0*([0-9]+)\\.0*([0-9]+)", "$1.$2.$3");
+        if (!normalizedVersion.equals(version.text())) {
             findings.violation(
                     version.location(),
                     FIELD,
-                    "no image has the tag " + version.text() + ": write " + plain + ", without leading zeros");
-        } else if (Arrays.equals(numbers, LOSES_DATA)) {
+                    "no image has the tag " + version.text() + ": write " + normalizedVersion
+                            + ", without leading zeros");
+        } else if (Arrays.equals(numbers, DATA_LOSS_VERSION)) {
             findings.violation(
                     version.location(),
                     FIELD,
                     "3.9.3 can lose data when a follower syncs (ZOOKEEPER-4925): use 3.9.4 or later");
-        } else if (Arrays.compare(numbers, OLDEST) < 0) {
+        } else if (Arrays.compare(numbers, MIN_VERSION) < 0) {
             findings.violation(
                     version.location(),
                     FIELD,
@@ -62,13 +63,15 @@ public final class VersionRule implements SpecRule {
         }
     }
 
-    private static int[] numbers(String version) {
+    private static int[] parseVersion(String version) {
         return Arrays.stream(version.replaceFirst("-.*", "").split("\\.", -1))
                 .mapToInt(Integer::parseInt)
                 .toArray();
     }
 
-    /** Warns about a floating tag, with which a restarted server may change its version without any upgrade check. */
+    /**
+     * Warns about a floating tag, because a restarted server could then change its version without any upgrade check.
+     */
     public static void checkTag(Scalar image, String path, Findings findings) {
         String name = image.text().substring(image.text().lastIndexOf('/') + 1);
         String tag = name.contains(":") ? name.substring(name.indexOf(':') + 1) : "latest";

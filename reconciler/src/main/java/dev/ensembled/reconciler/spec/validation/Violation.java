@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.spec.model.SafeText;
  *
  * @param line the 1-based line; 1 for the file as a whole
  * @param column the 1-based column
- * @param field the field's path, such as {@code spec.config.tickTime}; empty if no field is concerned
+ * @param field the field's path, such as {@code spec.config.tickTime}; empty if the error is not about a field
  * @param message what is wrong and how to fix it
  */
 public record Violation(String file, int line, int column, String field, String message)

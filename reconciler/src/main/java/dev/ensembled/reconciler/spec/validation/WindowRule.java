@@ -26,19 +26,19 @@ public final class WindowRule implements SpecRule {
         }
     }
 
-    private static void checkDuration(Scalar written, String path, Findings findings) {
-        Optional<Duration> duration = DurationText.parse(written.text());
+    private static void checkDuration(Scalar scalar, String path, Findings findings) {
+        Optional<Duration> duration = DurationText.parse(scalar.text());
         if (duration.isEmpty()) {
             return;
         }
         if (duration.get().isZero()) {
             findings.violation(
-                    written.location(),
+                    scalar.location(),
                     path,
                     "must be longer than 0: a window that never opens blocks every rollout. To block rollouts, set paused");
         } else if (duration.get().compareTo(MAX_DURATION) > 0) {
             findings.violation(
-                    written.location(),
+                    scalar.location(),
                     path,
                     "must be at most %s (7 days). To allow restarts at any time, remove all windows"
                             .formatted(DurationText.format(MAX_DURATION)));

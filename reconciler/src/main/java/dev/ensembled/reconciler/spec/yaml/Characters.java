@@ -26,8 +26,8 @@ public final class Characters {
 
     /** Replaces invisible characters with their code points, for messages. */
     public static String visible(String text) {
-        return INVISIBLE.matcher(text).replaceAll(found -> "<U+%04X>"
-                .formatted(found.group().codePointAt(0)));
+        return INVISIBLE.matcher(text).replaceAll(match -> "<U+%04X>"
+                .formatted(match.group().codePointAt(0)));
     }
 
     /** Describes the first invisible character in a value; empty if there is none. */
@@ -36,23 +36,23 @@ public final class Characters {
                 .matcher(value)
                 .results()
                 .findFirst()
-                .map(found -> found.group().codePointAt(0))
-                .map(code -> "the value has the invisible character U+%04X (%s)"
-                        .formatted(code, Character.getName(code).toLowerCase(Locale.ROOT)));
+                .map(match -> match.group().codePointAt(0))
+                .map(codePoint -> "the value has the invisible character U+%04X (%s)"
+                        .formatted(codePoint, Character.getName(codePoint).toLowerCase(Locale.ROOT)));
     }
 
     /** The error message for an invisible character or a fullwidth colon where YAML needs the ASCII character. */
-    static String misplaced(int character) {
+    static String describeLookalike(int character) {
         return "this is not an ordinary space or colon, but U+%04X (%s): type it again"
                 .formatted(character, Character.getName(character).toLowerCase(Locale.ROOT));
     }
 
     /** Returns an error if a field name or number starts or ends with an invisible character. */
     static Optional<String> findPaddingError(String text) {
-        Matcher found = LEADING_OR_TRAILING.matcher(text);
-        return found.find()
+        Matcher match = LEADING_OR_TRAILING.matcher(text);
+        return match.find()
                 ? Optional.of("there is the character U+%04X at an end, which cannot be seen: remove it"
-                        .formatted(text.codePointAt(found.start())))
+                        .formatted(text.codePointAt(match.start())))
                 : Optional.empty();
     }
 
@@ -64,13 +64,16 @@ public final class Characters {
     static Optional<String> findError(String text) {
         return text.codePoints()
                 .filter(Characters::isForbidden)
-                .mapToObj(code -> "the character U+%04X is not allowed in a value: remove it".formatted(code))
+                .mapToObj(codePoint -> "the character U+%04X is not allowed in a value: remove it".formatted(codePoint))
                 .findFirst();
     }
 
     /** The code point stream combines valid surrogate pairs, so any surrogate that arrives here is unpaired. */
-    private static boolean isForbidden(int code) {
-        boolean control = Character.getType(code) == Character.CONTROL && code != '\t' && code != '\n' && code != '\r';
-        return control || Character.getType(code) == Character.SURROGATE;
+    private static boolean isForbidden(int codePoint) {
+        boolean isControl = Character.getType(codePoint) == Character.CONTROL
+                && codePoint != '\t'
+                && codePoint != '\n'
+                && codePoint != '\r';
+        return isControl || Character.getType(codePoint) == Character.SURROGATE;
     }
 }

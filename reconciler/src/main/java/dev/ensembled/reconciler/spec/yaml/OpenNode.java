@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.events.MappingStartEvent;
 final class OpenNode {
     private static final String MERGE_KEY = "<<";
 
-    private final boolean mapping;
+    private final boolean isMapping;
     private final Location location;
     private final Optional<String> anchor;
     private final int nodesBefore;
@@ -26,8 +26,8 @@ final class OpenNode {
     private Optional<YamlNode> key = Optional.empty();
     private int height;
 
-    private OpenNode(boolean mapping, Location location, Optional<String> anchor, int nodesBefore) {
-        this.mapping = mapping;
+    private OpenNode(boolean isMapping, Location location, Optional<String> anchor, int nodesBefore) {
+        this.isMapping = isMapping;
         this.location = location;
         this.anchor = anchor;
         this.nodesBefore = nodesBefore;
@@ -40,7 +40,7 @@ final class OpenNode {
 
     /** Adds the next key, value or item. Returns an error if a key is invalid. */
     Optional<String> add(YamlNode node) {
-        if (!mapping) {
+        if (!isMapping) {
             items.add(node);
             return Optional.empty();
         }
@@ -51,7 +51,7 @@ final class OpenNode {
         Optional<String> problem = Optional.empty();
         if (key.get() instanceof Scalar name && !isMergeKey(name)) {
             problem = node instanceof Scalar value && value.kind() == ScalarKind.NULL
-                    ? SyntaxError.missingSpaceIn(name.text())
+                    ? SyntaxError.findMissingSpace(name.text())
                     : Optional.empty();
             if (problem.isEmpty()) {
                 fields.putIfAbsent(name.text(), new Field(name.location(), node));
@@ -73,31 +73,31 @@ final class OpenNode {
         if (isMergeKey(name)) {
             return Optional.of("merge keys (<<) are not supported: repeat the fields");
         }
-        Field earlier = fields.get(name.text());
-        if (earlier == null) {
+        Field existingField = fields.get(name.text());
+        if (existingField == null) {
             return Characters.findPaddingError(name.text());
         }
         return Optional.of("is already set at line %d, column %d: remove one of the two"
-                .formatted(earlier.key().line(), earlier.key().column()));
+                .formatted(existingField.key().line(), existingField.key().column()));
     }
 
     /** Returns the collection as read so far. A trailing key without a value is dropped. */
     YamlNode node() {
-        return mapping ? new Mapping(location, fields) : new Sequence(location, items);
+        return isMapping ? new Mapping(location, fields) : new Sequence(location, items);
     }
 
     /** The path segment that leads to the next value. */
-    String step(boolean first) {
-        if (!mapping) {
+    String pathSegment(boolean isFirst) {
+        if (!isMapping) {
             return "[" + items.size() + "]";
         }
         if (key.isPresent() && key.get() instanceof Scalar name) {
-            return first ? name.text() : "." + name.text();
+            return isFirst ? name.text() : "." + name.text();
         }
         return "";
     }
 
-    void grow(int childHeight) {
+    void updateHeight(int childHeight) {
         height = Math.max(height, childHeight);
     }
 

@@ -59,7 +59,7 @@ final class SyntaxError {
     private final String problem;
     private final Mark contextMark;
     private final Mark problemMark;
-    private final Optional<Event> last;
+    private final Optional<Event> lastEvent;
 
     /**
      * The explanation for a parser exception.
@@ -78,20 +78,20 @@ final class SyntaxError {
     }
 
     /**
-     * Creates the error for a text.
+     * Creates a syntax error from a parser exception.
      *
-     * @param last the last event that the parser produced
+     * @param lastEvent the last event that the parser produced
      */
-    SyntaxError(String text, MarkedYAMLException thrown, Optional<Event> last) {
+    SyntaxError(String text, MarkedYAMLException exception, Optional<Event> lastEvent) {
         this.lines = Arrays.asList(YamlText.LINE_BREAK.split(text, -1));
-        this.context = String.valueOf(thrown.getContext());
-        this.problem = String.valueOf(thrown.getProblem());
-        this.problemMark = thrown.getProblemMark() == null ? thrown.getContextMark() : thrown.getProblemMark();
-        this.contextMark = thrown.getContextMark() == null ? problemMark : thrown.getContextMark();
-        this.last = last;
+        this.context = String.valueOf(exception.getContext());
+        this.problem = String.valueOf(exception.getProblem());
+        this.problemMark = exception.getProblemMark() == null ? exception.getContextMark() : exception.getProblemMark();
+        this.contextMark = exception.getContextMark() == null ? problemMark : exception.getContextMark();
+        this.lastEvent = lastEvent;
     }
 
-    Fault fault() {
+    Fault diagnose() {
         return Stream.<Supplier<Optional<Fault>>>of(
                         this::findConflictMarker,
                         this::findWrongCharacter,
@@ -119,22 +119,23 @@ final class SyntaxError {
      * previous one.
      */
     private Optional<Fault> findWrongCharacter() {
-        int first = context.contains("simple key") ? contextMark.getLine() : lineBefore(problemMark);
-        for (int line = first; line <= problemMark.getLine() && line < lines.size(); line++) {
+        int firstLine = context.contains("simple key") ? contextMark.getLine() : findPreviousLine(problemMark);
+        for (int line = firstLine; line <= problemMark.getLine() && line < lines.size(); line++) {
             String text = lines.get(line);
             Matcher lookalike = LOOKALIKE.matcher(text);
             if (lookalike.find()) {
                 int offset = Math.max(lookalike.start(1), Math.max(lookalike.start(2), lookalike.start(3)));
                 return Optional.of(new Fault(
-                        line, text.codePointCount(0, offset), Characters.misplaced(text.codePointAt(offset))));
+                        line, text.codePointCount(0, offset), Characters.describeLookalike(text.codePointAt(offset))));
             }
-            Matcher missing = NO_SPACE.matcher(text);
-            if (missing.find()) {
-                return Optional.of(new Fault(line, missing.end(), missingSpace(missing.group(1) + ":")));
+            Matcher missingSpaceMatcher = NO_SPACE.matcher(text);
+            if (missingSpaceMatcher.find()) {
+                return Optional.of(new Fault(
+                        line, missingSpaceMatcher.end(), missingSpaceMessage(missingSpaceMatcher.group(1) + ":")));
             }
             Matcher dash = DASH.matcher(text);
             if (dash.find()) {
-                return Optional.of(new Fault(line, dash.end(), missingSpace("-")));
+                return Optional.of(new Fault(line, dash.end(), missingSpaceMessage("-")));
             }
         }
         return Optional.empty();
@@ -143,16 +144,18 @@ final class SyntaxError {
     /**
      * Detects a missing space in a key without a value, such as {@code {voters:3}}, which YAML reads as a single key.
      */
-    static Optional<String> missingSpaceIn(String name) {
-        Matcher missing = NO_SPACE.matcher(name);
-        return missing.find() ? Optional.of(missingSpace(missing.group(1) + ":")) : Optional.empty();
+    static Optional<String> findMissingSpace(String name) {
+        Matcher missingSpaceMatcher = NO_SPACE.matcher(name);
+        return missingSpaceMatcher.find()
+                ? Optional.of(missingSpaceMessage(missingSpaceMatcher.group(1) + ":"))
+                : Optional.empty();
     }
 
-    private static String missingSpace(String before) {
-        return "a space is missing after \"" + before + "\"";
+    private static String missingSpaceMessage(String token) {
+        return "a space is missing after \"" + token + "\"";
     }
 
-    private int lineBefore(Mark mark) {
+    private int findPreviousLine(Mark mark) {
         int line = Math.min(mark.getLine(), lines.size()) - 1;
         while (line > 0 && lines.get(line).isBlank()) {
             line--;
@@ -161,7 +164,8 @@ final class SyntaxError {
     }
 
     private Optional<Fault> findQuoteError() {
-        return last.filter(event -> problem.endsWith("found '<scalar>'"))
+        return lastEvent
+                .filter(event -> problem.endsWith("found '<scalar>'"))
                 .filter(event -> event instanceof ScalarEvent scalar
                         && Set.of(ScalarStyle.SINGLE_QUOTED, ScalarStyle.DOUBLE_QUOTED)
                                 .contains(scalar.getScalarStyle()))
@@ -188,11 +192,11 @@ final class SyntaxError {
         if (!problem.startsWith("mapping values")) {
             return Optional.empty();
         }
-        boolean secondColon = line.substring(0, Math.min(line.length(), problemMark.getColumn()))
+        boolean hasSecondColon = line.substring(0, Math.min(line.length(), problemMark.getColumn()))
                 .contains(": ");
         return Optional.of(new Fault(
                 problemMark,
-                secondColon
+                hasSecondColon
                         ? "text with a colon and a space must be in quotes"
                         : "this line continues the text of the line before, because it is indented more: indent it like"
                                 + " its neighbors"));

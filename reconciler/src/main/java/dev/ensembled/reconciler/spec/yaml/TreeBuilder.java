@@ -34,14 +34,14 @@ final class TreeBuilder {
     private final String text;
     private final int linesBefore;
     private final List<YamlDocument> documents = new ArrayList<>();
-    private final Deque<OpenNode> open = new ArrayDeque<>();
+    private final Deque<OpenNode> openNodes = new ArrayDeque<>();
     private final Map<String, Anchored> anchors = new HashMap<>();
     private List<YamlProblem> problems = new ArrayList<>();
     private Optional<YamlNode> root = Optional.empty();
-    private Optional<Location> start = Optional.empty();
-    private boolean complete = true;
-    private int nodes;
-    private int aliases;
+    private Optional<Location> documentStart = Optional.empty();
+    private boolean isComplete = true;
+    private int nodeCount;
+    private int aliasCount;
 
     /** The target of an anchor, with the cost of each use. */
     private record Anchored(YamlNode node, int nodes, int height) {}
@@ -59,16 +59,16 @@ final class TreeBuilder {
 
     /** Finishes the current document with an error, and keeps the part that has been read. */
     void abort(Location location, String message) {
-        problems.add(new YamlProblem(location, path(), message));
-        start = Optional.of(start.orElse(location));
-        complete = false;
+        problems.add(new YamlProblem(location, currentPath(), message));
+        documentStart = Optional.of(documentStart.orElse(location));
+        isComplete = false;
         finish();
     }
 
     /** Handles the next event; returns false if nothing further should be read. */
     boolean accept(Event event) {
         if (event instanceof DocumentStartEvent document) {
-            start = Optional.of(location(document));
+            documentStart = Optional.of(location(document));
         } else if (event instanceof DocumentEndEvent) {
             finish();
         } else if (event instanceof CollectionEndEvent) {
@@ -82,11 +82,11 @@ final class TreeBuilder {
     }
 
     private Optional<String> onNode(NodeEvent event) {
-        nodes++;
-        if (open.size() >= MAX_DEPTH) {
+        nodeCount++;
+        if (openNodes.size() >= MAX_DEPTH) {
             return Optional.of("nested more than " + MAX_DEPTH + " levels deep");
         }
-        if (nodes > MAX_NODES) {
+        if (nodeCount > MAX_NODES) {
             return Optional.of(
                     "more than " + MAX_NODES + " values in one document, including those that aliases repeat");
         }
@@ -95,7 +95,7 @@ final class TreeBuilder {
         }
         if (event instanceof CollectionStartEvent collection) {
             checkTag(collection.getTag(), location(event));
-            open.push(OpenNode.of(collection, location(event), nodes));
+            openNodes.push(OpenNode.of(collection, location(event), nodeCount));
         } else {
             onScalar((ScalarEvent) event);
         }
@@ -104,16 +104,16 @@ final class TreeBuilder {
 
     private Optional<String> onAlias(AliasEvent event) {
         Anchored target = anchors.get(event.getAnchor());
-        aliases++;
+        aliasCount++;
         if (target == null) {
             return Optional.of(
                     "the alias *" + event.getAnchor() + " has no anchor before it: put it in quotes if it is text");
         }
-        if (aliases > MAX_ALIASES) {
+        if (aliasCount > MAX_ALIASES) {
             return Optional.of("more than " + MAX_ALIASES + " aliases in one document: repeat the values instead");
         }
-        nodes += target.nodes();
-        if (nodes > MAX_NODES || open.size() + target.height() > MAX_DEPTH) {
+        nodeCount += target.nodes();
+        if (nodeCount > MAX_NODES || openNodes.size() + target.height() > MAX_DEPTH) {
             return Optional.of("the document is too large with its aliases expanded: use fewer aliases");
         }
         add(target.node(), target.height());
@@ -123,7 +123,7 @@ final class TreeBuilder {
     private void onScalar(ScalarEvent event) {
         checkTag(event.getTag(), location(event));
         Characters.findError(event.getValue())
-                .ifPresent(problem -> problems.add(new YamlProblem(location(event), path(), problem)));
+                .ifPresent(problem -> problems.add(new YamlProblem(location(event), currentPath(), problem)));
         if (event.isPlain() && Characters.isNumber(event.getValue())) {
             Characters.findPaddingError(event.getValue()).ifPresent(problem -> addProblem(location(event), problem));
         }
@@ -139,10 +139,11 @@ final class TreeBuilder {
     }
 
     private void close() {
-        OpenNode frame = open.pop();
-        YamlNode node = frame.node();
-        int height = frame.height() + 1;
-        frame.anchor().ifPresent(name -> anchors.put(name, new Anchored(node, nodes - frame.nodesBefore(), height)));
+        OpenNode openNode = openNodes.pop();
+        YamlNode node = openNode.node();
+        int height = openNode.height() + 1;
+        openNode.anchor()
+                .ifPresent(name -> anchors.put(name, new Anchored(node, nodeCount - openNode.nodesBefore(), height)));
         add(node, height);
     }
 
@@ -153,27 +154,30 @@ final class TreeBuilder {
     }
 
     private void add(YamlNode node, int height) {
-        if (open.isEmpty()) {
+        if (openNodes.isEmpty()) {
             root = Optional.of(node);
             return;
         }
-        OpenNode parent = open.peek();
-        parent.grow(height);
+        OpenNode parent = openNodes.peek();
+        parent.updateHeight(height);
         parent.add(node).ifPresent(problem -> addProblem(node.location(), problem));
     }
 
-    /** Adds a problem, up to a limit. Nobody reads more, and each message could be as long as the file. */
+    /**
+     * Adds a problem, up to a limit. A longer list would not help the user, and each message could be as long as the
+     * file.
+     */
     private void addProblem(Location location, String message) {
         if (problems.size() < MAX_PROBLEMS) {
-            problems.add(new YamlProblem(location, path(), truncate(message)));
+            problems.add(new YamlProblem(location, currentPath(), truncate(message)));
         }
     }
 
-    private String path() {
+    private String currentPath() {
         StringBuilder path = new StringBuilder();
-        for (Iterator<OpenNode> outer = open.descendingIterator();
-                outer.hasNext() && path.length() < MAX_PATH_LENGTH; ) {
-            path.append(truncate(outer.next().step(path.isEmpty())));
+        for (Iterator<OpenNode> ancestors = openNodes.descendingIterator();
+                ancestors.hasNext() && path.length() < MAX_PATH_LENGTH; ) {
+            path.append(truncate(ancestors.next().pathSegment(path.isEmpty())));
         }
         return truncate(path.toString());
     }
@@ -183,17 +187,18 @@ final class TreeBuilder {
     }
 
     private void finish() {
-        while (!open.isEmpty()) {
+        while (!openNodes.isEmpty()) {
             close();
         }
-        start.ifPresent(location -> documents.add(new YamlDocument(location, text, root, complete, problems)));
-        start = Optional.empty();
+        documentStart.ifPresent(
+                location -> documents.add(new YamlDocument(location, text, root, isComplete, problems)));
+        documentStart = Optional.empty();
         root = Optional.empty();
         problems = new ArrayList<>();
-        complete = true;
+        isComplete = true;
         anchors.clear();
-        nodes = 0;
-        aliases = 0;
+        nodeCount = 0;
+        aliasCount = 0;
     }
 
     private Location location(Event event) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** A value in a YAML document, with its location. Aliases are replaced by their targets. Immutable. */
+/** A value in a YAML document, with its location. Aliases are replaced by their targets. Instances are immutable. */
 public sealed interface YamlNode {
 
     /** The location where the value begins. */

@@ -41,16 +41,17 @@ public final class YamlText {
     public static List<YamlDocument> read(String text) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_BYTES) {
-            return unreadable(text, "the file has " + bytes + " bytes, and the maximum is " + MAX_BYTES + ": split it");
+            return createUnreadableResult(
+                    text, "the file has " + bytes + " bytes, and the maximum is " + MAX_BYTES + ": split it");
         }
         List<Chunk> chunks = split(text);
         if (chunks.size() > MAX_DOCUMENTS) {
-            return unreadable(text, "the file has more than " + MAX_DOCUMENTS + " documents: split it");
+            return createUnreadableResult(text, "the file has more than " + MAX_DOCUMENTS + " documents: split it");
         }
         return chunks.stream().flatMap(chunk -> chunk.documents().stream()).toList();
     }
 
-    private static List<YamlDocument> unreadable(String text, String message) {
+    private static List<YamlDocument> createUnreadableResult(String text, String message) {
         return List.of(new YamlDocument(
                 Location.START, text, Optional.empty(), false, List.of(new YamlProblem(Location.START, "", message))));
     }
@@ -73,18 +74,18 @@ public final class YamlText {
         List<Chunk> chunks = new ArrayList<>();
         Matcher separator = SEPARATOR.matcher(text);
         int start = 0;
-        int lines = 0;
+        int lineCount = 0;
         while (separator.find()) {
-            String before = text.substring(start, separator.start());
-            chunks.add(new Chunk(before, lines));
-            lines += lines(before);
+            String chunkText = text.substring(start, separator.start());
+            chunks.add(new Chunk(chunkText, lineCount));
+            lineCount += countLines(chunkText);
             start = separator.start();
         }
-        chunks.add(new Chunk(text.substring(start), lines));
+        chunks.add(new Chunk(text.substring(start), lineCount));
         return chunks.stream().filter(chunk -> !chunk.text().isBlank()).toList();
     }
 
-    private static int lines(String text) {
+    private static int countLines(String text) {
         return (int) LINE_BREAK.matcher(text).results().count();
     }
 
@@ -98,27 +99,29 @@ public final class YamlText {
                 event = parser.getEvent();
             }
         } catch (MarkedYAMLException e) {
-            SyntaxError.Fault fault = new SyntaxError(chunk.text(), e, Optional.ofNullable(event)).fault();
+            SyntaxError.Fault fault = new SyntaxError(chunk.text(), e, Optional.ofNullable(event)).diagnose();
             builder.abort(
-                    new Location(chunk.linesBefore() + fault.line() + 1, fault.column() + 1), syntax(fault.message()));
+                    new Location(chunk.linesBefore() + fault.line() + 1, fault.column() + 1),
+                    formatSyntaxError(fault.message()));
         } catch (ReaderException e) {
             builder.abort(
                     location(chunk, e.getPosition()),
                     "the character U+%04X is not allowed in YAML: remove it".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
-            builder.abort(new Location(chunk.linesBefore() + 1, 1), syntax(e.getMessage()));
+            builder.abort(new Location(chunk.linesBefore() + 1, 1), formatSyntaxError(e.getMessage()));
         }
         return builder.documents();
     }
 
-    private static String syntax(String problem) {
+    private static String formatSyntaxError(String problem) {
         return "not valid YAML: " + (problem == null ? "unknown error" : problem);
     }
 
     private static Location location(Chunk chunk, int codePoints) {
         String text = chunk.text();
         int end = text.offsetByCodePoints(0, Math.min(codePoints, text.codePointCount(0, text.length())));
-        String[] before = LINE_BREAK.split(text.substring(0, end), -1);
-        return new Location(chunk.linesBefore() + before.length, before[before.length - 1].length() + 1);
+        String[] precedingLines = LINE_BREAK.split(text.substring(0, end), -1);
+        return new Location(
+                chunk.linesBefore() + precedingLines.length, precedingLines[precedingLines.length - 1].length() + 1);
     }
 }

@@ -5,7 +5,10 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Computes the memory of the server's container from the heap, unless the spec sets it. */
+/**
+ * Computes the memory of the server's container from the heap size. The result is the default if the spec sets no
+ * memory.
+ */
 public final class ContainerMemory {
     private static final BigDecimal MEBIBYTE = BigDecimal.valueOf(1L << 20);
     private static final BigDecimal MIN_NON_HEAP = BigDecimal.valueOf(128L << 20);
@@ -25,7 +28,7 @@ public final class ContainerMemory {
         return Math.max(MIN_HEAP_MIB, bytes.divide(MEBIBYTE, RoundingMode.DOWN).intValueExact());
     }
 
-    /** The memory of the container in MiB: the heap, a quarter more, and 192 MiB for the JVM itself and its buffers. */
+    /** The memory of the container in MiB: the heap plus 25%, plus 192 MiB for the JVM itself and its buffers. */
     public static int containerMiB(String heap) {
         int mebibytes = heapMiB(heap);
         return mebibytes + mebibytes / 4 + OVERHEAD_MIB;

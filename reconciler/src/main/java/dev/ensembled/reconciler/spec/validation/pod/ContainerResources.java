@@ -27,11 +27,12 @@ record ContainerResources(
         Map<String, String> requests,
         Map<String, String> limits,
         Findings findings) {
-    private static final Set<String> NATIVE = Set.of("cpu", "memory", "ephemeral-storage");
+    private static final Set<String> NATIVE_RESOURCES = Set.of("cpu", "memory", "ephemeral-storage");
     private static final Pattern HUGE_PAGES = Pattern.compile("hugepages-[0-9]+[KMG]i");
-    private static final Pattern EXTENDED = Pattern.compile("(?!requests\\.)(?!.*kubernetes\\.io/)[^/]+/[^/]+");
+    private static final Pattern EXTENDED_RESOURCE =
+            Pattern.compile("(?!requests\\.)(?!.*kubernetes\\.io/)[^/]+/[^/]+");
 
-    /** The minimum memory with which a container can be started. */
+    /** The minimum memory that a container needs to start. */
     private static final BigDecimal MIN_MEMORY = BigDecimal.valueOf(6L << 20);
 
     /** A resource quantity. It has a location if it comes from the file, and none if it is a default. */
@@ -53,33 +54,33 @@ record ContainerResources(
     }
 
     /** Other images and charts derive the heap from the container's memory, so users expect a higher limit to raise it. */
-    private void noteUnusedMemory(String size) {
-        String kind = amount("limits", limits, "memory").isPresent() ? "limits" : "requests";
-        amount(kind, Map.of(), "memory").ifPresent(memory -> {
+    private void noteUnusedMemory(String heapSize) {
+        String kind = findAmount("limits", limits, "memory").isPresent() ? "limits" : "requests";
+        findAmount(kind, Map.of(), "memory").ifPresent(memory -> {
             long mebibytes = memory.value()
                     .toBigInteger()
                     .shiftRight(20)
                     .min(BigInteger.valueOf(Integer.MAX_VALUE))
                     .longValue();
-            if (ContainerMemory.isMostlyUnused(mebibytes, size)) {
+            if (ContainerMemory.isMostlyUnused(mebibytes, heapSize)) {
                 findings.note(
                         memory.written().orElseThrow(),
-                        field(kind, "memory"),
+                        fieldPath(kind, "memory"),
                         "the heap stays at %s, and does not grow with the container's %s: set spec.jvm.heap, to at most %dMi"
-                                .formatted(size, memory.text(), ContainerMemory.largestHeapMiB(mebibytes)));
+                                .formatted(heapSize, memory.text(), ContainerMemory.largestHeapMiB(mebibytes)));
             }
         });
     }
 
     private void check(String name) {
-        Optional<Amount> request = amount("requests", requests, name);
-        Optional<Amount> limit = amount("limits", limits, name);
+        Optional<Amount> request = findAmount("requests", requests, name);
+        Optional<Amount> limit = findAmount("limits", limits, name);
         boolean validRequest = checkAmount("requests", name, request);
         boolean validLimit = checkAmount("limits", name, limit);
         if (!validRequest || !validLimit) {
             return;
         }
-        if (!NATIVE.contains(name)) {
+        if (!NATIVE_RESOURCES.contains(name)) {
             checkRequestEqualsLimit(name, request, limit);
         } else if (request.isPresent()
                 && limit.isPresent()
@@ -88,13 +89,14 @@ record ContainerResources(
         }
     }
 
-    private Optional<Amount> amount(String kind, Map<String, String> defaults, String name) {
+    private Optional<Amount> findAmount(String kind, Map<String, String> defaults, String name) {
         Optional<Mapping> amounts = container.fields().mapping("resources", kind);
-        Optional<Scalar> written = amounts.flatMap(mapping -> mapping.scalar(name));
-        return written.map(Scalar::text)
+        Optional<Scalar> explicitValue = amounts.flatMap(mapping -> mapping.scalar(name));
+        return explicitValue
+                .map(Scalar::text)
                 .or(() -> Optional.ofNullable(defaults.get(name)))
-                .flatMap(text ->
-                        Bytes.ofQuantity(text).map(value -> new Amount(text, value, written.map(Scalar::location))));
+                .flatMap(text -> Bytes.ofQuantity(text)
+                        .map(value -> new Amount(text, value, explicitValue.map(Scalar::location))));
     }
 
     /** Validates a quantity on its own. Reports a violation and returns false if it is invalid. */
@@ -104,21 +106,21 @@ record ContainerResources(
             return true;
         }
         Optional<String> error = findError(kind, name, amount.get());
-        error.ifPresent(text -> findings.violation(location.get(), field(kind, name), text));
+        error.ifPresent(text -> findings.violation(location.get(), fieldPath(kind, name), text));
         return error.isEmpty();
     }
 
     private static Optional<String> findError(String kind, String name, Amount amount) {
-        boolean bytes = !name.equals("cpu");
-        if (!NATIVE.contains(name)
+        boolean requiresWholeNumber = !name.equals("cpu");
+        if (!NATIVE_RESOURCES.contains(name)
                 && !HUGE_PAGES.matcher(name).matches()
-                && !EXTENDED.matcher(name).matches()) {
-            return Optional.of("unknown container resource" + Suggestion.didYouMean(name, NATIVE));
+                && !EXTENDED_RESOURCE.matcher(name).matches()) {
+            return Optional.of("unknown container resource" + Suggestion.didYouMean(name, NATIVE_RESOURCES));
         }
         if (kind.equals("limits") && amount.value().signum() == 0) {
             return Optional.of("must be greater than 0: remove it to set no limit");
         }
-        if (bytes && amount.value().stripTrailingZeros().scale() > 0) {
+        if (requiresWholeNumber && amount.value().stripTrailingZeros().scale() > 0) {
             return Optional.of(
                     "must be a whole number, not " + amount.text() + ": m means thousandths, and Mi means mebibytes");
         }
@@ -130,20 +132,20 @@ record ContainerResources(
     }
 
     private void rejectRequestAboveLimit(String name, Amount request, Amount limit) {
-        boolean requestWritten = request.written().isPresent();
-        String fix = requestWritten && limit.written().isEmpty()
+        boolean hasExplicitRequest = request.written().isPresent();
+        String fix = hasExplicitRequest && limit.written().isEmpty()
                 ? "also set limits." + name + ", to at least the same amount"
-                : requestWritten
+                : hasExplicitRequest
                         ? "Kubernetes rejects such pods"
                         : "also set requests." + name + ", to at most the same amount";
         findings.violation(
                 request.written().or(limit::written).orElseThrow(),
-                field(requestWritten ? "requests" : "limits", name),
+                fieldPath(hasExplicitRequest ? "requests" : "limits", name),
                 "the %s request (%s%s) must not exceed the limit (%s%s): %s"
                         .formatted(
                                 name,
                                 request.text(),
-                                requestWritten ? "" : " by default",
+                                hasExplicitRequest ? "" : " by default",
                                 limit.text(),
                                 limit.written().isPresent() ? "" : " by default",
                                 fix));
@@ -151,33 +153,33 @@ record ContainerResources(
 
     /** Checks that request and limit are equal, for resources that cannot be overcommitted. */
     private void checkRequestEqualsLimit(String name, Optional<Amount> request, Optional<Amount> limit) {
-        boolean same = limit.isPresent()
+        boolean matchesLimit = limit.isPresent()
                 && (request.isEmpty()
                         || request.get().value().compareTo(limit.get().value()) == 0);
-        if (!same) {
+        if (!matchesLimit) {
             request.flatMap(Amount::written)
                     .ifPresent(location -> findings.violation(
                             location,
-                            field("requests", name),
+                            fieldPath("requests", name),
                             "must have a limit of the same amount: " + name + " cannot be overcommitted"));
         }
     }
 
     /** Reports a violation and returns false if the memory limit is too close to the heap size. */
     private boolean checkHeadroom() {
-        Optional<Location> tooSmall = amount("limits", limits, "memory")
+        Optional<Location> errorLocation = findAmount("limits", limits, "memory")
                 .filter(limit -> limit.value().signum() > 0)
                 .filter(limit -> heap.isPresent() && !ContainerMemory.isEnough(limit.text(), heap.get()))
                 .flatMap(Amount::written);
-        tooSmall.ifPresent(location -> findings.violation(
+        errorLocation.ifPresent(location -> findings.violation(
                 location,
-                field("limits", "memory"),
+                fieldPath("limits", "memory"),
                 "must be at least 128Mi more than the heap (%s, spec.jvm.heap), since the JVM needs memory besides it; %dMi is recommended"
                         .formatted(heap.orElseThrow(), ContainerMemory.containerMiB(heap.orElseThrow()))));
-        return tooSmall.isEmpty();
+        return errorLocation.isEmpty();
     }
 
-    private String field(String kind, String name) {
+    private String fieldPath(String kind, String name) {
         return container.path() + ".resources." + kind + "." + name;
     }
 }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 public final class ContainersRule implements SpecRule {
     /** The volumes that contain passwords or private keys. {@code start.sh} writes users' passwords to {@code conf}. */
-    private static final Pattern CREDENTIALS = Pattern.compile("conf|ensembled-(super|users|stores|.*-tls)");
+    private static final Pattern CREDENTIAL_VOLUMES = Pattern.compile("conf|ensembled-(super|users|stores|.*-tls)");
 
     private static final Set<String> PORT_NAMES = Set.of("client", "secure-client", "quorum", "election");
 
@@ -54,7 +54,7 @@ public final class ContainersRule implements SpecRule {
             } else if (!names.add(name.text())) {
                 findings.violation(
                         name.location(), container.path() + ".name", "must be unique: another container has this name");
-            } else if (container.server()) {
+            } else if (container.isServer()) {
                 new ServerContainerRule(container, findings).check();
             } else {
                 checkSidecar(container, name.text(), ports, findings);
@@ -71,7 +71,7 @@ public final class ContainersRule implements SpecRule {
                 .fields()
                 .string("image")
                 .ifPresent(image -> VersionRule.checkTag(image, container.path() + ".image", findings));
-        container.each("ports", (port, path) -> {
+        container.forEachItem("ports", (port, path) -> {
             port.scalar("containerPort")
                     .filter(number -> ports.contains(number.text()))
                     .ifPresent(number -> findings.violation(
@@ -83,8 +83,8 @@ public final class ContainersRule implements SpecRule {
                             path + ".name",
                             "is the name of a port of the server, to which Services refer: use another name"));
         });
-        for (String list : Set.of("volumeMounts", "volumeDevices")) {
-            container.each(list, (mount, path) -> checkMount(container, mount, path, findings));
+        for (String listName : Set.of("volumeMounts", "volumeDevices")) {
+            container.forEachItem(listName, (mount, path) -> checkMount(container, mount, path, findings));
         }
     }
 
@@ -92,27 +92,28 @@ public final class ContainersRule implements SpecRule {
     private void checkMount(PodContainer container, Mapping mount, String path, Findings findings) {
         boolean readOnly = mount.scalar("readOnly").filter(Scalars::isTrue).isPresent();
         mount.scalar("name")
-                .filter(volume -> PodTemplateRule.ownsVolume(volume.text()))
+                .filter(volume -> PodTemplateRule.isOwnedVolume(volume.text()))
                 .filter(volume -> isSecret(volume) || !readOnly)
                 .ifPresent(volume -> findError(container, volume)
-                        .ifPresent(why -> findings.violation(volume.location(), path + ".name", why)));
+                        .ifPresent(error -> findings.violation(volume.location(), path + ".name", error)));
     }
 
     private Optional<String> findError(PodContainer container, Scalar volume) {
         if (isSecret(volume)) {
             return Optional.of("only the server may mount its credentials: remove it");
         }
-        String owned = "the volume " + volume.text() + " belongs to the server, and ";
+        String messagePrefix = "the volume " + volume.text() + " belongs to the server, and ";
         if (!container.exitsBeforeServer() || !DATA_VOLUMES.contains(volume.text())) {
-            return Optional.of(owned + "a sidecar may only read it: set readOnly: true");
+            return Optional.of(messagePrefix + "a sidecar may only read it: set readOnly: true");
         }
         return level == PodSecurity.RESTRICTED
-                ? Optional.of(owned + "an init container may write to it only if the daemon's policy allows that"
-                        + " (ENSEMBLED_POD_SECURITY=baseline): change the policy, or set readOnly: true")
+                ? Optional.of(
+                        messagePrefix + "an init container may write to it only if the daemon's policy allows that"
+                                + " (ENSEMBLED_POD_SECURITY=baseline): change the policy, or set readOnly: true")
                 : Optional.empty();
     }
 
     private static boolean isSecret(Scalar volume) {
-        return CREDENTIALS.matcher(volume.text()).matches();
+        return CREDENTIAL_VOLUMES.matcher(volume.text()).matches();
     }
 }

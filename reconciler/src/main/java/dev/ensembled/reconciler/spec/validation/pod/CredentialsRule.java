@@ -37,14 +37,14 @@ public final class CredentialsRule implements SpecRule {
         spec.mapping("podTemplate", "spec").ifPresent(pod -> {
             Optional<Scalar> account = pod.scalar("serviceAccountName");
             String name = account.map(Scalar::text).orElse(DEFAULT_ACCOUNT);
-            boolean allowed = policy.allowsServiceAccount(name);
-            if (account.isPresent() && !allowed) {
+            boolean isAccountAllowed = policy.allowsServiceAccount(name);
+            if (account.isPresent() && !isAccountAllowed) {
                 findings.violation(
                         account.get().location(),
                         PATH + ".serviceAccountName",
                         "the service account " + name + " is not allowed, since pods get its permissions: remove it. "
                                 + ALLOW_ACCOUNT);
-            } else if (!allowed) {
+            } else if (!isAccountAllowed) {
                 pod.scalar("automountServiceAccountToken")
                         .filter(Scalars::isTrue)
                         .ifPresent(mount -> findings.violation(
@@ -62,7 +62,7 @@ public final class CredentialsRule implements SpecRule {
         if (TOKENS.contains(key) && !policy.allowsServiceAccount(account) && node instanceof Mapping) {
             findings.violation(location, path, tokenMessage(account));
         }
-        referencedSecret(key, node)
+        findReferencedSecret(key, node)
                 .filter(secret -> !policy.allowsSecret(secret.text()))
                 .ifPresent(secret -> findings.violation(
                         secret.location(),
@@ -84,12 +84,12 @@ public final class CredentialsRule implements SpecRule {
     /**
      * Returns the Secret that a field references: secretName, secret.name, secretRef.name, secretKeyRef.name and so on.
      */
-    private static Optional<Scalar> referencedSecret(String key, YamlNode node) {
+    private static Optional<Scalar> findReferencedSecret(String key, YamlNode node) {
         if (node instanceof Scalar name && key.equals("secretName") && !Scalars.isNull(name)) {
             return Optional.of(name);
         }
-        boolean reference = key.toLowerCase(Locale.ROOT).contains("secret") && node instanceof Mapping;
-        return reference ? ((Mapping) node).scalar("name") : Optional.empty();
+        boolean isSecretReference = key.toLowerCase(Locale.ROOT).contains("secret") && node instanceof Mapping;
+        return isSecretReference ? ((Mapping) node).scalar("name") : Optional.empty();
     }
 
     private static String tokenMessage(String account) {

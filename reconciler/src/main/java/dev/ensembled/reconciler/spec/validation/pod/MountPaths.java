@@ -49,32 +49,34 @@ final class MountPaths {
             "/etc/nsswitch.conf",
             "/etc/resolv.conf");
 
-    private static final String ZOOKEEPER = "/apache-zookeeper";
+    private static final String ZOOKEEPER_HOME_PREFIX = "/apache-zookeeper";
 
     private MountPaths() {}
 
     /** Returns why a volume cannot be mounted at a path; empty if it can. */
     static Optional<String> findError(String path) {
         String mount = normalize(path);
-        Optional<String> own =
-                MANAGED_MOUNTS.stream().filter(other -> overlap(mount, other)).findFirst();
-        if (own.isPresent()) {
-            return Optional.of("overlaps with " + own.get() + ", where ensembled mounts a volume: use another path");
+        Optional<String> managedMount =
+                MANAGED_MOUNTS.stream().filter(other -> overlaps(mount, other)).findFirst();
+        if (managedMount.isPresent()) {
+            return Optional.of(
+                    "overlaps with " + managedMount.get() + ", where ensembled mounts a volume: use another path");
         }
-        Stream<String> image = Stream.concat(
-                IMAGE_PATHS.stream().filter(other -> overlap(mount, other)),
-                Stream.of(ZOOKEEPER).filter(mount::startsWith));
-        return image.findFirst()
+        Stream<String> hiddenImagePaths = Stream.concat(
+                IMAGE_PATHS.stream().filter(other -> overlaps(mount, other)),
+                Stream.of(ZOOKEEPER_HOME_PREFIX).filter(mount::startsWith));
+        return hiddenImagePaths
+                .findFirst()
                 .map(other -> "would hide " + other
                         + " of the image, which the server needs: use another path, such as one below /mnt");
     }
 
-    private static boolean overlap(String path, String other) {
-        return path.equals(other) || isAbove(path, other) || isAbove(other, path);
+    private static boolean overlaps(String path, String other) {
+        return path.equals(other) || isAncestor(path, other) || isAncestor(other, path);
     }
 
-    private static boolean isAbove(String upper, String lower) {
-        return lower.startsWith(upper.equals("/") ? "/" : upper + "/");
+    private static boolean isAncestor(String ancestor, String descendant) {
+        return descendant.startsWith(ancestor.equals("/") ? "/" : ancestor + "/");
     }
 
     /** Normalizes a path as the kernel would: absolute, without empty segments or dots. */

@@ -14,31 +14,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects misspellings of the well-known node labels. With a label that no node has, servers are not spread, which is a
- * warning. If spreading is required, they stay pending, which is an error.
+ * Detects misspellings of the well-known node labels. If no node has the label, the servers are not spread, and the
+ * rule reports a warning. If spreading is required, the pods would stay pending, so the rule reports an error.
  */
 public final class NodeLabelRule implements SpecRule {
-    private static final List<String> KNOWN =
+    private static final List<String> WELL_KNOWN_LABELS =
             List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 
-    /** Excludes the older failure-domain.beta.kubernetes.io, which the nodes of cloud providers still have. */
+    /** Excludes the older failure-domain.beta.kubernetes.io, which cloud providers still set on their nodes. */
     private static final Set<String> DOMAINS =
             Set.of("", "kubernetes.io", "node.kubernetes.io", "topology.kubernetes.io");
 
     @Override
     public void check(Mapping spec, Findings findings) {
         List<YamlNode> keys = spec.items("placement", "spreadBy");
-        boolean required = spec.scalar("placement", "required")
+        boolean isSpreadRequired = spec.scalar("placement", "required")
                 .filter(value -> value.text().equals("true"))
                 .isPresent();
         for (int index = 0; index < keys.size(); index++) {
             if (keys.get(index) instanceof Scalar key) {
                 String path = "spec.placement.spreadBy[" + index + "]";
-                intendedLabel(key.text()).ifPresent(known -> {
-                    String text = "no node has the label " + key.text() + ": did you mean " + known
+                findIntendedLabel(key.text()).ifPresent(wellKnownLabel -> {
+                    String text = "no node has the label " + key.text() + ": did you mean " + wellKnownLabel
                             + "? (For a custom node label, use"
                             + " podTemplate.spec.topologySpreadConstraints)";
-                    if (required) {
+                    if (isSpreadRequired) {
                         findings.violation(key.location(), path, text);
                     } else {
                         findings.note(key.location(), path, text);
@@ -71,22 +71,22 @@ public final class NodeLabelRule implements SpecRule {
     }
 
     private static void warnIfMisspelled(String key, Location location, String path, Findings findings) {
-        intendedLabel(key)
-                .ifPresent(known -> findings.note(
+        findIntendedLabel(key)
+                .ifPresent(wellKnownLabel -> findings.note(
                         location,
                         path,
-                        "Kubernetes does not set the node label " + key + ": did you mean " + known + "?"));
+                        "Kubernetes does not set the node label " + key + ": did you mean " + wellKnownLabel + "?"));
     }
 
     /** Returns the well-known label that was probably intended; empty for correct and custom labels. */
-    private static Optional<String> intendedLabel(String key) {
+    private static Optional<String> findIntendedLabel(String key) {
         String domain = key.contains("/") ? key.substring(0, key.indexOf('/')) : "";
         String name = key.substring(key.indexOf('/') + 1).toLowerCase(Locale.ROOT);
-        return KNOWN.contains(key)
+        return WELL_KNOWN_LABELS.contains(key)
                 ? Optional.empty()
-                : KNOWN.stream()
-                        .filter(known -> DOMAINS.contains(domain) && known.endsWith("/" + name))
+                : WELL_KNOWN_LABELS.stream()
+                        .filter(wellKnownLabel -> DOMAINS.contains(domain) && wellKnownLabel.endsWith("/" + name))
                         .findFirst()
-                        .or(() -> Suggestion.closest(key, KNOWN));
+                        .or(() -> Suggestion.closest(key, WELL_KNOWN_LABELS));
     }
 }

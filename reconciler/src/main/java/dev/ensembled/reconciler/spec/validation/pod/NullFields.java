@@ -20,7 +20,7 @@ public final class NullFields {
     /** The field that lists the defaults that nulls remove. */
     public static final String FIELD = "podTemplateUnset";
 
-    private final List<Null> found = new ArrayList<>();
+    private final List<Null> nulls = new ArrayList<>();
 
     /**
      * A null value.
@@ -32,23 +32,23 @@ public final class NullFields {
 
     private NullFields() {}
 
-    /** All nulls below the pod template; the template itself may be null. */
-    static List<Null> in(Mapping spec) {
-        NullFields nulls = new NullFields();
-        spec.mapping("podTemplate").ifPresent(template -> nulls.visitFields(template, "", "spec.podTemplate."));
-        return List.copyOf(nulls.found);
+    /** Returns all nulls inside the pod template. A null template is not included. */
+    static List<Null> findIn(Mapping spec) {
+        NullFields collector = new NullFields();
+        spec.mapping("podTemplate").ifPresent(template -> collector.visitFields(template, "", "spec.podTemplate."));
+        return List.copyOf(collector.nulls);
     }
 
     /** The pod template defaults that a spec removes, with nulls or with {@value #FIELD}. */
     public static Set<String> unset(Mapping spec) {
-        Set<String> unset = new TreeSet<>();
-        in(spec).forEach(nullField -> unset.add(nullField.path()));
+        Set<String> paths = new TreeSet<>();
+        findIn(spec).forEach(nullField -> paths.add(nullField.path()));
         for (YamlNode item : spec.items(FIELD)) {
             if (item instanceof Scalar path) {
-                unset.add(path.text());
+                paths.add(path.text());
             }
         }
-        return unset;
+        return paths;
     }
 
     private void visitFields(Mapping mapping, String path, String field) {
@@ -57,18 +57,18 @@ public final class NullFields {
 
     private void visit(YamlNode node, String path, String field) {
         if (Scalars.isNull(node)) {
-            found.add(new Null(path, field, node.location()));
+            nulls.add(new Null(path, field, node.location()));
         } else if (node instanceof Mapping mapping) {
             visitFields(mapping, path + ".", field + ".");
         } else if (node instanceof Sequence sequence) {
             for (int index = 0; index < sequence.items().size(); index++) {
                 YamlNode item = sequence.items().get(index);
-                visit(item, path + "[" + name(item, index) + "]", field + "[" + index + "]");
+                visit(item, path + "[" + elementName(item, index) + "]", field + "[" + index + "]");
             }
         }
     }
 
-    private static String name(YamlNode item, int index) {
+    private static String elementName(YamlNode item, int index) {
         return item instanceof Mapping mapping
                 ? mapping.scalar("name").map(Scalar::text).orElse(String.valueOf(index))
                 : String.valueOf(index);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Warns if a spread constraint or anti-affinity does not select the ensemble's own pods. A selector copied from a Helm
- * chart has that chart's labels, and Kubernetes gives no sign that it matches nothing.
+ * chart has that chart's labels, and Kubernetes does not report a selector that matches nothing.
  *
  * @param ensemble the ensemble's name, which the pods have as a label
  */
@@ -24,18 +24,18 @@ public record OwnPodsRule(String ensemble) implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        Map<String, String> labels = labels(spec);
+        Map<String, String> labels = computePodLabels(spec);
         forEachItem(
                 spec.items("podTemplate", "spec", "topologySpreadConstraints"),
                 POD + "topologySpreadConstraints",
                 (constraint, path) -> {
                     constraint.mapping("labelSelector").ifPresent(selector -> check(selector, labels, path, findings));
                 });
-        for (String list : List.of(
+        for (String listName : List.of(
                 "requiredDuringSchedulingIgnoredDuringExecution", "preferredDuringSchedulingIgnoredDuringExecution")) {
             forEachItem(
-                    spec.items("podTemplate", "spec", "affinity", "podAntiAffinity", list),
-                    POD + "affinity.podAntiAffinity." + list,
+                    spec.items("podTemplate", "spec", "affinity", "podAntiAffinity", listName),
+                    POD + "affinity.podAntiAffinity." + listName,
                     (term, path) -> term.mapping("podAffinityTerm", "labelSelector")
                             .or(() -> term.mapping("labelSelector"))
                             .filter(selector -> selector.mapping("matchLabels").stream()
@@ -49,31 +49,32 @@ public record OwnPodsRule(String ensemble) implements SpecRule {
     }
 
     private interface ItemVisitor {
-        void item(Mapping item, String path);
+        void visit(Mapping item, String path);
     }
 
-    private static void forEachItem(List<YamlNode> items, String path, ItemVisitor visit) {
+    private static void forEachItem(List<YamlNode> items, String path, ItemVisitor visitor) {
         for (int index = 0; index < items.size(); index++) {
             if (items.get(index) instanceof Mapping item) {
-                visit.item(item, path + "[" + index + "]");
+                visitor.visit(item, path + "[" + index + "]");
             }
         }
     }
 
-    /** The labels of the pods: those of the spec, and those that ensembled adds. */
-    private Map<String, String> labels(Mapping spec) {
+    /** Returns the pod labels from the spec, plus the labels that ensembled adds. */
+    private Map<String, String> computePodLabels(Mapping spec) {
         Map<String, String> labels = new HashMap<>();
-        spec.mapping("podTemplate", "metadata", "labels").ifPresent(own -> add(own, labels));
+        spec.mapping("podTemplate", "metadata", "labels")
+                .ifPresent(templateLabels -> copyLabels(templateLabels, labels));
         labels.put("app.kubernetes.io/name", "zookeeper");
         labels.put("app.kubernetes.io/component", "server");
-        Optional<Mapping> adopted = spec.mapping("adopt");
-        labels.put("app.kubernetes.io/managed-by", adopted.isPresent() ? "ensembled-adoption" : "ensembled");
-        labels.put(adopted.isPresent() ? "ensembled.dev/ensemble" : "app.kubernetes.io/instance", ensemble);
-        adopted.flatMap(layout -> layout.mapping("selector")).ifPresent(selector -> add(selector, labels));
+        Optional<Mapping> adoptSpec = spec.mapping("adopt");
+        labels.put("app.kubernetes.io/managed-by", adoptSpec.isPresent() ? "ensembled-adoption" : "ensembled");
+        labels.put(adoptSpec.isPresent() ? "ensembled.dev/ensemble" : "app.kubernetes.io/instance", ensemble);
+        adoptSpec.flatMap(layout -> layout.mapping("selector")).ifPresent(selector -> copyLabels(selector, labels));
         return labels;
     }
 
-    private static void add(Mapping entries, Map<String, String> labels) {
+    private static void copyLabels(Mapping entries, Map<String, String> labels) {
         entries.fields().forEach((key, field) -> {
             if (field.value() instanceof Scalar value) {
                 labels.put(key, value.text());

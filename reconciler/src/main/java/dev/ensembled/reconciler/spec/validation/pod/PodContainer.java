@@ -14,18 +14,18 @@ import java.util.Optional;
  * @param init whether this is an init container
  */
 record PodContainer(Mapping fields, String path, boolean init) {
-    /** The name of the server's own container. */
+    /** The name of the server container. */
     static final String SERVER = "zookeeper";
 
     /** All containers in the pod template of a spec. */
     static List<PodContainer> of(Mapping spec) {
         List<PodContainer> containers = new ArrayList<>();
-        for (String list : List.of("containers", "initContainers")) {
-            List<YamlNode> items = spec.items("podTemplate", "spec", list);
+        for (String listName : List.of("containers", "initContainers")) {
+            List<YamlNode> items = spec.items("podTemplate", "spec", listName);
             for (int index = 0; index < items.size(); index++) {
                 if (items.get(index) instanceof Mapping fields) {
-                    String path = "spec.podTemplate.spec." + list + "[" + index + "]";
-                    containers.add(new PodContainer(fields, path, list.equals("initContainers")));
+                    String path = "spec.podTemplate.spec." + listName + "[" + index + "]";
+                    containers.add(new PodContainer(fields, path, listName.equals("initContainers")));
                 }
             }
         }
@@ -36,7 +36,7 @@ record PodContainer(Mapping fields, String path, boolean init) {
         return fields.scalar("name");
     }
 
-    boolean server() {
+    boolean isServer() {
         return !init && name().filter(name -> name.text().equals(SERVER)).isPresent();
     }
 
@@ -47,15 +47,15 @@ record PodContainer(Mapping fields, String path, boolean init) {
 
     /** A callback for each item of a list. */
     interface ItemVisitor {
-        void item(Mapping item, String path);
+        void visit(Mapping item, String path);
     }
 
     /** Visits the mappings in a list of this container, with their paths. */
-    void each(String list, ItemVisitor visit) {
-        List<YamlNode> items = fields.items(list);
+    void forEachItem(String listName, ItemVisitor visitor) {
+        List<YamlNode> items = fields.items(listName);
         for (int index = 0; index < items.size(); index++) {
             if (items.get(index) instanceof Mapping item) {
-                visit.item(item, path + "." + list + "[" + index + "]");
+                visitor.visit(item, path + "." + listName + "[" + index + "]");
             }
         }
     }

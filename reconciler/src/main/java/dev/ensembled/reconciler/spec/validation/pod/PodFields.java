@@ -12,15 +12,15 @@ import java.util.Set;
 
 /**
  * The allowlist of pod spec fields that the user may set. A field that a later Kubernetes version adds is rejected
- * until it has been reviewed. It must not affect a server's identity, data location or peer discovery, or when its pod
- * counts as terminated.
+ * until it has been reviewed. An allowed field must not affect a server's identity, data location or peer discovery, or
+ * when its pod counts as terminated.
  */
 final class PodFields {
     private static final String PATH = "spec.podTemplate.spec.";
-    private static final int MIN_GRACE = 5;
-    private static final int MAX_GRACE = 600;
+    private static final int MIN_GRACE_SECONDS = 5;
+    private static final int MAX_GRACE_SECONDS = 600;
 
-    static final Set<String> ALLOWED = Set.of(
+    static final Set<String> ALLOWED_FIELDS = Set.of(
             "affinity",
             "automountServiceAccountToken",
             "containers",
@@ -73,7 +73,7 @@ final class PodFields {
 
     static void check(Mapping pod, Findings findings) {
         pod.fields().forEach((key, field) -> {
-            if (!ALLOWED.contains(key) && PodTemplateFields.isPodField(key) && !Scalars.isNull(field.value())) {
+            if (!ALLOWED_FIELDS.contains(key) && PodTemplateFields.isPodField(key) && !Scalars.isNull(field.value())) {
                 String reason = REASONS.getOrDefault(key, "it is not in the list of allowed fields");
                 findings.violation(field.key(), PATH + key, "ensembled owns this field: " + reason + ". Remove it");
             }
@@ -83,13 +83,13 @@ final class PodFields {
 
     private static void checkGracePeriod(Scalar seconds, Findings findings) {
         Scalars.integer(seconds)
-                .filter(number -> number.compareTo(BigInteger.valueOf(MIN_GRACE)) < 0
-                        || number.compareTo(BigInteger.valueOf(MAX_GRACE)) > 0)
+                .filter(number -> number.compareTo(BigInteger.valueOf(MIN_GRACE_SECONDS)) < 0
+                        || number.compareTo(BigInteger.valueOf(MAX_GRACE_SECONDS)) > 0)
                 .ifPresent(number -> findings.violation(
                         seconds.location(),
                         PATH + "terminationGracePeriodSeconds",
                         "must be from %d to %d, not %s: with 0 a pod is deleted while its server still runs, and another"
-                                        .formatted(MIN_GRACE, MAX_GRACE, number)
+                                        .formatted(MIN_GRACE_SECONDS, MAX_GRACE_SECONDS, number)
                                 + " server can start on the same volume; with a long period a terminated server stays unavailable"
                                 + " for as long as a sidecar runs"));
     }

@@ -43,7 +43,7 @@ public final class PodSecurityRule implements SpecRule {
     }
 
     /** The error message for a setting that a level forbids. */
-    static String forbidden(PodSecurity level) {
+    static String forbiddenMessage(PodSecurity level) {
         return "the Pod Security Standard \"" + level.name().toLowerCase(Locale.ROOT)
                 + "\" forbids it: remove it. The daemon's policy can allow it (ENSEMBLED_POD_SECURITY)";
     }
@@ -56,7 +56,7 @@ public final class PodSecurityRule implements SpecRule {
         spec.mapping("podTemplate", "spec").ifPresent(pod -> {
             pod.scalar("hostIPC")
                     .filter(Scalars::isTrue)
-                    .ifPresent(host -> findings.violation(host.location(), PATH + ".hostIPC", forbidden(level)));
+                    .ifPresent(host -> findings.violation(host.location(), PATH + ".hostIPC", forbiddenMessage(level)));
             pod.mapping("securityContext").ifPresent(context -> {
                 new SecurityContextCheck(level, PATH + ".securityContext", findings).check(context);
                 checkSysctls(context.items("sysctls"), findings);
@@ -79,7 +79,7 @@ public final class PodSecurityRule implements SpecRule {
                 sysctl.scalar("name")
                         .filter(name -> !SYSCTLS.contains(name.text()))
                         .ifPresent(name -> findings.violation(
-                                name.location(), PATH + ".securityContext.sysctls", forbidden(level)));
+                                name.location(), PATH + ".securityContext.sysctls", forbiddenMessage(level)));
             }
         }
     }
@@ -89,11 +89,11 @@ public final class PodSecurityRule implements SpecRule {
             if (volumes.get(index) instanceof Mapping volume) {
                 String path = PATH + ".volumes[" + index + "].";
                 volume.fields().forEach((key, field) -> {
-                    boolean other =
+                    boolean isUnlistedType =
                             !key.equals("name") && !VOLUMES.contains(key) && PodTemplateFields.isVolumeField(key);
-                    boolean rejected = key.equals("hostPath") || (other && level == PodSecurity.RESTRICTED);
-                    if (rejected && !Scalars.isNull(field.value())) {
-                        findings.violation(field.key(), path + key, forbidden(level));
+                    boolean isRejected = key.equals("hostPath") || (isUnlistedType && level == PodSecurity.RESTRICTED);
+                    if (isRejected && !Scalars.isNull(field.value())) {
+                        findings.violation(field.key(), path + key, forbiddenMessage(level));
                     }
                 });
             }
@@ -102,19 +102,21 @@ public final class PodSecurityRule implements SpecRule {
 
     private void checkAppArmor(Mapping annotations, Findings findings) {
         annotations.fields().forEach((key, field) -> {
-            boolean allowed = field.value() instanceof YamlNode.Scalar profile
+            boolean isAllowed = field.value() instanceof YamlNode.Scalar profile
                     && PROFILE.matcher(profile.text()).matches();
-            if (key.startsWith(APP_ARMOR) && !allowed) {
-                findings.violation(field.key(), "spec.podTemplate.metadata.annotations." + key, forbidden(level));
+            if (key.startsWith(APP_ARMOR) && !isAllowed) {
+                findings.violation(
+                        field.key(), "spec.podTemplate.metadata.annotations." + key, forbiddenMessage(level));
             }
         });
     }
 
     /** Checks host ports, and probes or hooks that would make the kubelet call a different host. */
     private void checkHostAccess(PodContainer container, Findings findings) {
-        container.each("ports", (port, path) -> port.scalar("hostPort")
+        container.forEachItem("ports", (port, path) -> port.scalar("hostPort")
                 .filter(number -> !number.text().equals("0"))
-                .ifPresent(number -> findings.violation(number.location(), path + ".hostPort", forbidden(level))));
+                .ifPresent(
+                        number -> findings.violation(number.location(), path + ".hostPort", forbiddenMessage(level))));
         for (String[] action : List.of(
                 new String[] {"livenessProbe"},
                 new String[] {"readinessProbe"},
@@ -127,7 +129,7 @@ public final class PodSecurityRule implements SpecRule {
                     handler.scalar(handlerType, "host")
                             .filter(host -> !host.text().isEmpty())
                             .ifPresent(host -> findings.violation(
-                                    host.location(), path + "." + handlerType + ".host", forbidden(level)));
+                                    host.location(), path + "." + handlerType + ".host", forbiddenMessage(level)));
                 }
             });
         }

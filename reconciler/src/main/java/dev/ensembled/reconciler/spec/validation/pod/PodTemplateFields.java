@@ -27,11 +27,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Validates a pod template against the Java model of Kubernetes, whose classes define the valid fields. The CRD accepts
+ * Validates a pod template against the Kubernetes Java model, whose classes define the valid fields. The CRD accepts
  * any field in the template, and the API server would silently drop an unknown field.
  */
 final class PodTemplateFields {
-    private static final String OWNED = ": remove it, since ensembled owns the field of that name";
+    private static final String OWNED_FIELD_HINT = ": remove it, since ensembled owns the field of that name";
     private static final Set<String> METADATA = Set.of("labels", "annotations");
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Map<JavaType, Map<String, JavaType>> FIELDS = new ConcurrentHashMap<>();
@@ -85,61 +85,64 @@ final class PodTemplateFields {
 
     private static Map<String, JavaType> fields(JavaType type) {
         return FIELDS.computeIfAbsent(
-                type, any -> MAPPER.getDeserializationConfig().introspect(any).findProperties().stream()
+                type, beanType -> MAPPER.getDeserializationConfig().introspect(beanType).findProperties().stream()
                         .filter(BeanPropertyDefinition::couldDeserialize)
                         .collect(Collectors.toMap(
                                 BeanPropertyDefinition::getName, BeanPropertyDefinition::getPrimaryType)));
     }
 
-    private void checkObject(Mapping mapping, JavaType object, String path) {
-        Map<String, JavaType> known = fields(object);
+    private void checkObject(Mapping mapping, JavaType objectType, String path) {
+        Map<String, JavaType> knownFields = fields(objectType);
         mapping.fields().forEach((key, field) -> {
-            JavaType type = known.get(key);
+            JavaType type = knownFields.get(key);
             String fieldPath = path + "." + key;
             if (type != null) {
                 check(field.value(), type, fieldPath);
-                checkEnum(field.value(), EnumValues.of(object.getRawClass(), key), fieldPath);
+                checkEnum(field.value(), EnumValues.of(objectType.getRawClass(), key), fieldPath);
             } else {
-                findings.violation(field.key(), fieldPath, "unknown field" + hint(key, object, mapping));
+                findings.violation(field.key(), fieldPath, "unknown field" + suggestFix(key, objectType, mapping));
             }
         });
     }
 
-    private static String hint(String key, JavaType object, Mapping mapping) {
+    private static String suggestFix(String key, JavaType objectType, Mapping mapping) {
         if (key.equals("replicas")) {
             return ": set spec.voters and spec.observers";
         }
-        if (object.hasRawClass(PodTemplateSpec.class) && isPodField(key)) {
-            return PodFields.ALLOWED.contains(key) ? ": move it into podTemplate.spec" : OWNED;
+        if (objectType.hasRawClass(PodTemplateSpec.class) && isPodField(key)) {
+            return PodFields.ALLOWED_FIELDS.contains(key) ? ": move it into podTemplate.spec" : OWNED_FIELD_HINT;
         }
-        if (object.hasRawClass(PodTemplateSpec.class)
+        if (objectType.hasRawClass(PodTemplateSpec.class)
                 && fields(MAPPER.constructType(ObjectMeta.class)).containsKey(key)) {
-            return METADATA.contains(key) ? ": move it into podTemplate.metadata" : OWNED;
+            return METADATA.contains(key) ? ": move it into podTemplate.metadata" : OWNED_FIELD_HINT;
         }
-        if ((object.hasRawClass(PodTemplateSpec.class) || object.hasRawClass(PodSpec.class)) && isContainerField(key)) {
+        if ((objectType.hasRawClass(PodTemplateSpec.class) || objectType.hasRawClass(PodSpec.class))
+                && isContainerField(key)) {
             if (key.equals("image")) {
                 return ": use spec.image";
             }
-            return ServerContainerRule.ALLOWED.contains(key) && !key.equals("name")
+            return ServerContainerRule.ALLOWED_FIELDS.contains(key) && !key.equals("name")
                     ? ": move it into the container zookeeper of podTemplate.spec.containers"
-                    : OWNED;
+                    : OWNED_FIELD_HINT;
         }
-        return Suggestion.didYouMean(key, allowedFields(object, mapping), mapping);
+        return Suggestion.didYouMean(key, allowedFields(objectType, mapping), mapping);
     }
 
     /** The fields that a spec may set in an object. Only these are suggested. */
-    private static Set<String> allowedFields(JavaType object, Mapping mapping) {
-        if (object.hasRawClass(PodSpec.class)) {
-            return PodFields.ALLOWED;
+    private static Set<String> allowedFields(JavaType objectType, Mapping mapping) {
+        if (objectType.hasRawClass(PodSpec.class)) {
+            return PodFields.ALLOWED_FIELDS;
         }
-        if (object.hasRawClass(ObjectMeta.class)) {
+        if (objectType.hasRawClass(ObjectMeta.class)) {
             return METADATA;
         }
-        boolean server = object.hasRawClass(Container.class)
+        boolean isServer = objectType.hasRawClass(Container.class)
                 && mapping.scalar("name")
                         .filter(name -> name.text().equals(PodContainer.SERVER))
                         .isPresent();
-        return server ? ServerContainerRule.ALLOWED : fields(object).keySet();
+        return isServer
+                ? ServerContainerRule.ALLOWED_FIELDS
+                : fields(objectType).keySet();
     }
 
     /** Rejects a value that is not in the enum. The API server treats an empty string as unset. */
@@ -180,7 +183,7 @@ final class PodTemplateFields {
             rejectType(describeType(type), node, path);
             return;
         }
-        if (!fits(scalar, type)) {
+        if (!matchesType(scalar, type)) {
             ScalarKind kind = type.hasRawClass(String.class)
                     ? ScalarKind.STRING
                     : type.hasRawClass(Boolean.class) ? ScalarKind.BOOLEAN : ScalarKind.INTEGER;
@@ -194,7 +197,7 @@ final class PodTemplateFields {
         }
     }
 
-    private static boolean fits(Scalar scalar, JavaType type) {
+    private static boolean matchesType(Scalar scalar, JavaType type) {
         if (type.hasRawClass(String.class)) {
             return scalar.kind() == ScalarKind.STRING;
         }
@@ -235,7 +238,7 @@ final class PodTemplateFields {
         return type.hasRawClass(String.class) ? "a string" : "a whole number";
     }
 
-    private void rejectType(String wanted, YamlNode node, String path) {
-        findings.violation(node.location(), path, "must be " + wanted + ", not " + node.describe());
+    private void rejectType(String expectedType, YamlNode node, String path) {
+        findings.violation(node.location(), path, "must be " + expectedType + ", not " + node.describe());
     }
 }

@@ -37,28 +37,28 @@ public final class PodTemplateRule implements SpecRule {
             checkMetadata(template, findings);
             template.mapping("spec").ifPresent(pod -> {
                 PodFields.check(pod, findings);
-                checkVolumes(pod, serverClaims(spec), findings);
+                checkVolumes(pod, buildServerPvcPattern(spec), findings);
             });
         });
     }
 
     /** Whether a volume of this name belongs to ensembled. */
-    static boolean ownsVolume(String name) {
+    static boolean isOwnedVolume(String name) {
         return OWNED_VOLUMES.matcher(name).matches();
     }
 
-    /** Whether ensembled or Kubernetes sets this label or annotation of the pods. */
+    /** Whether ensembled or Kubernetes sets this pod label or annotation. */
     public static boolean ownsLabel(String key) {
         return OWNED_LABELS.contains(key) || key.startsWith(ZooKeeperEnsemble.GROUP + "/");
     }
 
     /** Whether a pod template may set this field of the pod spec. */
     public static boolean allowsField(String name) {
-        return PodFields.ALLOWED.contains(name);
+        return PodFields.ALLOWED_FIELDS.contains(name);
     }
 
     /** Matches the names of servers' PVCs, in this ensemble and in any ensemble with the default layout. */
-    private static Pattern serverClaims(Mapping spec) {
+    private static Pattern buildServerPvcPattern(Mapping spec) {
         String templates = Stream.concat(
                         Stream.of("data", "datalog"),
                         Stream.of("data", "log")
@@ -77,32 +77,32 @@ public final class PodTemplateRule implements SpecRule {
                         "is not supported: only labels and annotations of the pods can be set; remove it");
             }
         }));
-        for (String map : List.of("labels", "annotations")) {
-            template.mapping("metadata", map)
+        for (String mapName : List.of("labels", "annotations")) {
+            template.mapping("metadata", mapName)
                     .ifPresent(entries -> entries.fields().forEach((key, field) -> {
                         if (ownsLabel(key)) {
                             findings.violation(
                                     field.key(),
-                                    PATH + ".metadata." + map + "." + key,
+                                    PATH + ".metadata." + mapName + "." + key,
                                     "is reserved for ensembled: use another key");
                         }
                     }));
         }
     }
 
-    private static void checkVolumes(Mapping pod, Pattern serverClaims, Findings findings) {
+    private static void checkVolumes(Mapping pod, Pattern serverPvcPattern, Findings findings) {
         List<YamlNode> volumes = pod.items("volumes");
         for (int index = 0; index < volumes.size(); index++) {
             if (volumes.get(index) instanceof Mapping volume) {
                 String path = PATH + ".spec.volumes[" + index + "]";
                 volume.scalar("name")
-                        .filter(name -> ownsVolume(name.text()))
+                        .filter(name -> isOwnedVolume(name.text()))
                         .ifPresent(name -> findings.violation(
                                 name.location(),
                                 path + ".name",
                                 "is the name of a volume of ensembled: use another name"));
                 volume.scalar("persistentVolumeClaim", "claimName")
-                        .filter(claim -> serverClaims.matcher(claim.text()).matches())
+                        .filter(claim -> serverPvcPattern.matcher(claim.text()).matches())
                         .ifPresent(claim -> findings.violation(
                                 claim.location(),
                                 path + ".persistentVolumeClaim.claimName",

@@ -22,28 +22,28 @@ public final class ResourcesRule implements SpecRule {
     @Override
     public void check(Mapping spec, Findings findings) {
         String heap = spec.scalar("jvm", "heap").map(Scalar::text).orElse(new Jvm(null, null).heap());
-        Set<String> unset = NullFields.unset(spec);
+        Set<String> unsetPaths = NullFields.unset(spec);
         for (PodContainer container : PodContainer.of(spec)) {
-            boolean withHeap = container.server() && JvmRule.isHeap(heap);
+            boolean hasHeap = container.isServer() && JvmRule.isHeap(heap);
             Map<String, String> requests = new TreeMap<>();
             Map<String, String> limits = new TreeMap<>();
-            if (withHeap) {
+            if (hasHeap) {
                 String memory = ContainerMemory.containerMiB(heap) + "Mi";
-                putDefault(requests, unset, "requests", "cpu", "100m");
-                putDefault(requests, unset, "requests", "memory", memory);
-                putDefault(limits, unset, "limits", "memory", memory);
+                putDefault(requests, unsetPaths, "requests", "cpu", "100m");
+                putDefault(requests, unsetPaths, "requests", "memory", memory);
+                putDefault(limits, unsetPaths, "limits", "memory", memory);
             }
-            Optional<String> serverHeap = withHeap ? Optional.of(heap) : Optional.empty();
+            Optional<String> serverHeap = hasHeap ? Optional.of(heap) : Optional.empty();
             new ContainerResources(container, serverHeap, requests, limits, findings).check();
         }
     }
 
     private static void putDefault(
-            Map<String, String> defaults, Set<String> unset, String kind, String name, String amount) {
-        boolean removed = unset.contains(SERVER)
-                || unset.contains(SERVER + "." + kind)
-                || unset.contains(SERVER + "." + kind + "." + name);
-        if (!removed) {
+            Map<String, String> defaults, Set<String> unsetPaths, String kind, String name, String amount) {
+        boolean isUnset = unsetPaths.contains(SERVER)
+                || unsetPaths.contains(SERVER + "." + kind)
+                || unsetPaths.contains(SERVER + "." + kind + "." + name);
+        if (!isUnset) {
             defaults.put(name, amount);
         }
     }

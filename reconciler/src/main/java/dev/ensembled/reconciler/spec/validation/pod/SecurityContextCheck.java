@@ -55,33 +55,32 @@ record SecurityContextCheck(PodSecurity level, String path, Findings findings) {
         rejectIf(context, Scalars::isTrue, "allowPrivilegeEscalation");
         rejectIf(context, nonRoot -> Scalars.isBoolean(nonRoot) && !Scalars.isTrue(nonRoot), "runAsNonRoot");
         rejectIf(context, user -> user.text().equals("0"), "runAsUser");
-        Optional<YamlNode> drop = context.find("capabilities", "drop").filter(list -> !Scalars.isNull(list));
-        boolean dropsAll = texts(context.items("capabilities", "drop")).contains("ALL");
-        if (drop.isPresent() && !dropsAll) {
-            violation(drop.get().location(), "capabilities.drop");
+        Optional<YamlNode> dropList = context.find("capabilities", "drop").filter(list -> !Scalars.isNull(list));
+        boolean dropsAll = scalarValues(context.items("capabilities", "drop")).contains("ALL");
+        if (dropList.isPresent() && !dropsAll) {
+            reject(dropList.get().location(), "capabilities.drop");
         }
     }
 
     private void checkAddedCapabilities(Mapping context) {
-        Set<String> allowed = level == PodSecurity.RESTRICTED ? Set.of("NET_BIND_SERVICE") : BASELINE_CAPABILITIES;
+        Set<String> allowedCapabilities =
+                level == PodSecurity.RESTRICTED ? Set.of("NET_BIND_SERVICE") : BASELINE_CAPABILITIES;
         for (YamlNode item : context.items("capabilities", "add")) {
-            if (item instanceof Scalar capability && !allowed.contains(capability.text())) {
-                violation(capability.location(), "capabilities.add");
+            if (item instanceof Scalar capability && !allowedCapabilities.contains(capability.text())) {
+                reject(capability.location(), "capabilities.add");
             }
         }
     }
 
-    private void rejectIf(Mapping context, Predicate<Scalar> forbidden, String... field) {
-        context.scalar(field)
-                .filter(forbidden)
-                .ifPresent(value -> violation(value.location(), String.join(".", field)));
+    private void rejectIf(Mapping context, Predicate<Scalar> isForbidden, String... field) {
+        context.scalar(field).filter(isForbidden).ifPresent(value -> reject(value.location(), String.join(".", field)));
     }
 
-    private void violation(Location location, String field) {
-        findings.violation(location, path + "." + field, PodSecurityRule.forbidden(level));
+    private void reject(Location location, String field) {
+        findings.violation(location, path + "." + field, PodSecurityRule.forbiddenMessage(level));
     }
 
-    private static List<String> texts(List<YamlNode> items) {
+    private static List<String> scalarValues(List<YamlNode> items) {
         return items.stream()
                 .filter(Scalar.class::isInstance)
                 .map(item -> ((Scalar) item).text())

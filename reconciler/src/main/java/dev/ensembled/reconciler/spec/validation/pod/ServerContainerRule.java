@@ -15,7 +15,7 @@ record ServerContainerRule(PodContainer container, Findings findings) {
     private static final String RESTART = "a server that terminates is always restarted";
     private static final String TERMINATION = "the reason of a termination is read from it";
 
-    static final Set<String> ALLOWED =
+    static final Set<String> ALLOWED_FIELDS =
             Set.of("name", "env", "imagePullPolicy", "resizePolicy", "resources", "securityContext", "volumeMounts");
 
     private static final Map<String, String> REASONS = Map.ofEntries(
@@ -40,7 +40,9 @@ record ServerContainerRule(PodContainer container, Findings findings) {
 
     void check() {
         container.fields().fields().forEach((key, field) -> {
-            if (!ALLOWED.contains(key) && PodTemplateFields.isContainerField(key) && !Scalars.isNull(field.value())) {
+            if (!ALLOWED_FIELDS.contains(key)
+                    && PodTemplateFields.isContainerField(key)
+                    && !Scalars.isNull(field.value())) {
                 String reason = REASONS.getOrDefault(key, "it is not in the list of allowed fields");
                 findings.violation(
                         field.key(),
@@ -48,20 +50,20 @@ record ServerContainerRule(PodContainer container, Findings findings) {
                         "ensembled owns this field: " + reason + ". Remove it");
             }
         });
-        container.each("env", this::checkVariable);
-        container.each("volumeMounts", this::checkMount);
+        container.forEachItem("env", this::checkVariable);
+        container.forEachItem("volumeMounts", this::checkMount);
     }
 
     private void checkVariable(Mapping variable, String path) {
         variable.scalar("name").ifPresent(name -> ServerVariables.findError(name.text())
-                .ifPresent(why -> findings.violation(name.location(), path + ".name", why)));
+                .ifPresent(error -> findings.violation(name.location(), path + ".name", error)));
     }
 
     private void checkMount(Mapping mount, String path) {
         mount.scalar("mountPath").ifPresent(target -> MountPaths.findError(target.text())
-                .ifPresent(why -> findings.violation(target.location(), path + ".mountPath", why)));
+                .ifPresent(error -> findings.violation(target.location(), path + ".mountPath", error)));
         mount.scalar("name")
-                .filter(volume -> PodTemplateRule.ownsVolume(volume.text()))
+                .filter(volume -> PodTemplateRule.isOwnedVolume(volume.text()))
                 .ifPresent(volume -> findings.violation(
                         volume.location(),
                         path + ".name",

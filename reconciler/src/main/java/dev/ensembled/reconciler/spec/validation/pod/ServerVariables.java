@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class ServerVariables {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-    private static final Map<Pattern, String> RESERVED = Map.of(
+    private static final Map<Pattern, String> RESERVED_NAMES = Map.of(
             Pattern.compile("HOSTNAME|ENSEMBLED_.*"),
             "a server derives its id and the location of its data from it",
             Pattern.compile("ZOO.*|ZK_.*|JMX.*"),
@@ -34,21 +34,21 @@ final class ServerVariables {
         if (!NAME.matcher(name).matches()) {
             return Optional.of("must consist of letters, digits and underscores, and not begin with a digit");
         }
-        return RESERVED.entrySet().stream()
+        return RESERVED_NAMES.entrySet().stream()
                 .filter(entry -> entry.getKey().matcher(name).matches())
                 .map(entry -> "ensembled owns this variable: " + entry.getValue())
                 .findFirst()
-                .map(why -> configKey(name)
-                        .map(key -> why + ". Set " + key + " in spec.config instead")
-                        .orElseGet(() -> Intent.explained(why, name)));
+                .map(error -> findConfigKey(name)
+                        .map(key -> error + ". Set " + key + " in spec.config instead")
+                        .orElseGet(() -> Intent.explained(error, name)));
     }
 
-    /** Maps a variable known from container images to its zoo.cfg key, such as ZOO_TICK_TIME to tickTime. */
-    private static Optional<String> configKey(String variable) {
-        String letters =
+    /** Maps an environment variable of a container image to its zoo.cfg key, such as ZOO_TICK_TIME to tickTime. */
+    private static Optional<String> findConfigKey(String variable) {
+        String normalizedName =
                 variable.replaceFirst("^(ZOO_CFG|ZOO|ZOOKEEPER|ZK)_", "").replace("_", "");
         return ServerKeys.names().stream()
-                .filter(key -> key.replaceAll("[._-]", "").equalsIgnoreCase(letters))
+                .filter(key -> key.replaceAll("[._-]", "").equalsIgnoreCase(normalizedName))
                 .findFirst();
     }
 }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Checks the nulls in a pod template. A null may remove a default that a platform needs to set itself, as OpenShift
- * does with user ids. Any other null is rejected, because it has no effect although its author expects one.
+ * does with user ids. Any other null is rejected, because it would not have the effect that its author expects.
  */
 public final class UnsetRule implements SpecRule {
     private static final String SERVER = "spec.containers[" + PodContainer.SERVER + "]";
@@ -60,22 +60,22 @@ public final class UnsetRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        for (NullFields.Null candidate : NullFields.in(spec)) {
+        for (NullFields.Null candidate : NullFields.findIn(spec)) {
             findError(candidate.path())
-                    .ifPresent(why -> findings.violation(candidate.location(), candidate.field(), why));
+                    .ifPresent(error -> findings.violation(candidate.location(), candidate.field(), error));
         }
-        List<YamlNode> unset = spec.items(NullFields.FIELD);
-        for (int index = 0; index < unset.size(); index++) {
-            if (unset.get(index) instanceof Scalar path) {
+        List<YamlNode> unsetPaths = spec.items(NullFields.FIELD);
+        for (int index = 0; index < unsetPaths.size(); index++) {
+            if (unsetPaths.get(index) instanceof Scalar path) {
                 String field = "spec." + NullFields.FIELD + "[" + index + "]";
-                findError(path.text()).ifPresent(why -> findings.violation(path.location(), field, why));
+                findError(path.text()).ifPresent(error -> findings.violation(path.location(), field, error));
             }
         }
     }
 
     private Optional<String> findError(String path) {
-        PodSecurity needed = DEFAULTS.get(path);
-        if (needed == null) {
+        PodSecurity requiredLevel = DEFAULTS.get(path);
+        if (requiredLevel == null) {
             return Optional.of(HINTS.getOrDefault(
                     path,
                     "there is no default that can be removed here: remove it"
@@ -86,8 +86,8 @@ public final class UnsetRule implements SpecRule {
                                                     DEFAULTS.get(candidate).within(level))
                                             .toList())));
         }
-        return needed.within(level)
+        return requiredLevel.within(level)
                 ? Optional.empty()
-                : Optional.of("the default cannot be removed: " + PodSecurityRule.forbidden(level));
+                : Optional.of("the default cannot be removed: " + PodSecurityRule.forbiddenMessage(level));
     }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param key the intended key
  */
 record Correction(String key, String value, Mapping spec) {
-    /** No file has this location, so it identifies the violations of the corrected setting. */
+    /** A location that cannot occur in a file. It marks the violations of the corrected setting. */
     private static final Location MARKER = new Location(0, 0);
 
     private static final List<String> JVM_KEYS = ServerKeys.all().values().stream()
@@ -35,41 +35,46 @@ record Correction(String key, String value, Mapping spec) {
             .map(ServerKey::name)
             .toList();
 
-    /** Returns the key intended by an unknown key, which may be a typo or a heading in the administrator's guide. */
-    static Optional<String> intendedKey(String written) {
-        return ServerKeys.ofHeading(written).or(() -> OwnedKeys.suggestion(written)
+    /**
+     * Returns the key that the user probably meant. The unknown name may be a typo or a heading in the administrator's
+     * guide.
+     */
+    static Optional<String> findIntendedKey(String name) {
+        return ServerKeys.findByHeading(name).or(() -> OwnedKeys.suggestKey(name)
                 // The name after a corrected prefix may be misspelled too.
                 .map(key ->
-                        OwnedKeys.known(key) ? key : OwnedKeys.suggestion(key).orElse(key)));
+                        OwnedKeys.isKnown(key) ? key : OwnedKeys.suggestKey(key).orElse(key)));
     }
 
     /** Returns the unprefixed system property, such as {@code jute.maxbuffer}, that a misspelled name resembles. */
-    static Optional<String> intendedProperty(String written) {
-        return Suggestion.closest(written, JVM_KEYS);
+    static Optional<String> findIntendedProperty(String name) {
+        return Suggestion.closest(name, JVM_KEYS);
     }
 
     /**
      * Returns the given advice to set the key in {@code config}, extended by any further requirement. Returns different
      * advice if the key cannot be set there.
      */
-    String advice(String toSetInConfig) {
-        return otherAdvice()
-                .orElseGet(() -> toSetInConfig
-                        + rejection().map(text -> followUp(toSetInConfig, text)).orElse(""));
+    String buildAdvice(String baseAdvice) {
+        return findAlternativeAdvice()
+                .orElseGet(() -> baseAdvice
+                        + findRejection()
+                                .map(text -> formatFollowUp(baseAdvice, text))
+                                .orElse(""));
     }
 
     /** If the key cannot be set in {@code config} with any value, returns why and what to do instead. */
-    Optional<String> otherAdvice() {
-        Optional<String> owned = OwnedKeys.whyOwned(key);
-        if (owned.isPresent()) {
-            return Optional.of("ensembled owns " + key + ": " + owned.get() + ". Remove it");
+    Optional<String> findAlternativeAdvice() {
+        Optional<String> ownershipReason = OwnedKeys.whyOwned(key);
+        if (ownershipReason.isPresent()) {
+            return Optional.of("ensembled owns " + key + ": " + ownershipReason.get() + ". Remove it");
         }
-        return ServerKeys.of(key).flatMap(this::whyNotRead).or(() -> spec.find("config", key)
-                .map(set -> "spec.config sets " + key + " as well: remove it"));
+        return ServerKeys.of(key).flatMap(this::explainUnreadKey).or(() -> spec.find("config", key)
+                .map(existingValue -> "spec.config sets " + key + " as well: remove it"));
     }
 
     /** Returns the advice to set the key as a system property of the same name. */
-    String asOption() {
+    String suggestJvmOption() {
         String option = "-D" + key + "=" + value;
         // The only such property with a free-text value is the path of the JAAS file.
         return KeyValues.findError(key, value)
@@ -78,25 +83,25 @@ record Correction(String key, String value, Mapping spec) {
                 .orElse(option + " to spec.jvm.options");
     }
 
-    private Optional<String> whyNotRead(ServerKey known) {
-        return switch (known.where()) {
-            case FILE, PROPERTY -> OwnedKeys.tooNew(known, spec);
-            case JVM -> Optional.of(key + " is a system property of its own: remove it, and add " + asOption());
+    private Optional<String> explainUnreadKey(ServerKey serverKey) {
+        return switch (serverKey.where()) {
+            case FILE, PROPERTY -> OwnedKeys.findVersionError(serverKey, spec);
+            case JVM -> Optional.of(key + " is a system property of its own: remove it, and add " + suggestJvmOption());
             case ELSEWHERE -> Optional.of("only clients and tools read " + key + ", not servers: remove it");
         };
     }
 
     /** The first violation that the key would cause in {@code config}. */
-    Optional<String> rejection() {
+    Optional<String> findRejection() {
         Findings findings = new Findings("");
-        Mapping corrected = corrected();
+        Mapping correctedSpec = buildCorrectedSpec();
         Stream.<SpecRule>of(
                         new ZooCfgRule(),
                         new VoteCountingRule(),
                         new MetricsRule(),
                         new TlsRule(),
                         new RequiredLoginRule())
-                .forEach(rule -> rule.check(corrected, findings));
+                .forEach(rule -> rule.check(correctedSpec, findings));
         return findings.violations().stream()
                 .filter(violation -> violation.line() == MARKER.line())
                 .map(Violation::message)
@@ -107,10 +112,10 @@ record Correction(String key, String value, Mapping spec) {
      * Returns the spec with the key added to {@code config}. Other misspelled settings are dropped, to prevent
      * recursion.
      */
-    private Mapping corrected() {
+    private Mapping buildCorrectedSpec() {
         Map<String, Field> config = new LinkedHashMap<>();
-        spec.mapping("config").ifPresent(written -> config.putAll(written.fields()));
-        config.keySet().removeIf(other -> !OwnedKeys.known(other));
+        spec.mapping("config").ifPresent(originalConfig -> config.putAll(originalConfig.fields()));
+        config.keySet().removeIf(configKey -> !OwnedKeys.isKnown(configKey));
         config.put(key, new Field(MARKER, new Scalar(MARKER, value, ScalarKind.STRING)));
         Map<String, Field> fields = new LinkedHashMap<>(spec.fields());
         fields.put("config", new Field(spec.location(), new Mapping(spec.location(), config)));
@@ -118,7 +123,7 @@ record Correction(String key, String value, Mapping spec) {
         return new Mapping(spec.location(), fields);
     }
 
-    private static String followUp(String advice, String rejection) {
+    private static String formatFollowUp(String advice, String rejection) {
         return (advice.endsWith("?") ? " " : ". ")
                 + (rejection.startsWith("must ") ? "Its value " : "But then ")
                 + rejection;

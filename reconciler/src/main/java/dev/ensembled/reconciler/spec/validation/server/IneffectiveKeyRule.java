@@ -13,7 +13,7 @@ import java.util.List;
 /** Warns about {@code config} keys and JVM options that have no effect because their feature is not enabled. */
 public final class IneffectiveKeyRule implements SpecRule {
     private static final String ANY = "";
-    /** More than the schema accepts. */
+    /** This limit is higher than the schema allows. */
     private static final int MAX_SETTINGS = 512;
 
     /**
@@ -38,8 +38,8 @@ public final class IneffectiveKeyRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        List<Setting> settings = settings(spec);
-        boolean users =
+        List<Setting> settings = collectSettings(spec);
+        boolean hasUsers =
                 spec.scalar("credentials", "users").filter(Scalars::isTrue).isPresent();
         for (Setting setting : settings) {
             CONDITIONS.stream()
@@ -51,7 +51,7 @@ public final class IneffectiveKeyRule implements SpecRule {
                             setting.field(),
                             "has no effect without " + condition.other()
                                     + (condition.value().equals(ANY) ? "" : ": " + condition.value())));
-            if (users && setting.key().equals("fips-mode") && Boolean.parseBoolean(setting.value())) {
+            if (hasUsers && setting.key().equals("fips-mode") && Boolean.parseBoolean(setting.value())) {
                 findings.note(
                         setting.location(),
                         setting.field(),
@@ -60,7 +60,7 @@ public final class IneffectiveKeyRule implements SpecRule {
         }
     }
 
-    private static List<Setting> settings(Mapping spec) {
+    private static List<Setting> collectSettings(Mapping spec) {
         List<Setting> settings = new ArrayList<>();
         spec.mapping("config").ifPresent(config -> config.fields()
                 .forEach((key, field) -> settings.add(new Setting(
@@ -68,7 +68,7 @@ public final class IneffectiveKeyRule implements SpecRule {
         for (SystemProperty property : SystemProperty.of(spec)) {
             property.key()
                     .filter(key -> ServerKeys.of(key)
-                            .filter(known -> known.where() == Where.PROPERTY)
+                            .filter(serverKey -> serverKey.where() == Where.PROPERTY)
                             .isPresent())
                     .ifPresent(key ->
                             settings.add(new Setting(key, property.value(), property.location(), property.field())));

@@ -23,35 +23,35 @@ import java.util.regex.Pattern;
  * errors if the image has Java 17, as the official images do since 3.8.4 and 3.9.2, and warnings otherwise.
  */
 public final class JavaOptionsRule implements SpecRule {
-    private static final Pattern OFFICIAL = Pattern.compile("((docker\\.io/)?library/)?zookeeper:.*");
+    private static final Pattern OFFICIAL_IMAGE = Pattern.compile("((docker\\.io/)?library/)?zookeeper:.*");
     private static final Pattern BEFORE_JAVA_17 = Pattern.compile("3\\.8\\.[0-3]|3\\.9\\.[01]");
     private static final Pattern OPTION = Pattern.compile("-XX:([+-]?)(\\w+).*");
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
-    private static final String EXPERIMENTAL = "-XX:+UnlockExperimentalVMOptions";
-    private static final String DIAGNOSTIC = "-XX:+UnlockDiagnosticVMOptions";
-    private static final String IGNORE = "-XX:+IgnoreUnrecognizedVMOptions";
+    private static final String UNLOCK_EXPERIMENTAL = "-XX:+UnlockExperimentalVMOptions";
+    private static final String UNLOCK_DIAGNOSTIC = "-XX:+UnlockDiagnosticVMOptions";
+    private static final String IGNORE_UNRECOGNIZED = "-XX:+IgnoreUnrecognizedVMOptions";
 
     /** Maps each option's name to the rest of its line in {@code java-17-options.txt}. */
-    private static final Map<String, String> KNOWN = load();
+    private static final Map<String, String> KNOWN_OPTIONS = load();
 
     private final JvmRule jvmRule;
 
-    public JavaOptionsRule(JvmOptions accepted) {
-        this.jvmRule = new JvmRule(accepted);
+    public JavaOptionsRule(JvmOptions policy) {
+        this.jvmRule = new JvmRule(policy);
     }
 
     private static Map<String, String> load() {
-        Map<String, String> known = new HashMap<>();
+        Map<String, String> definitions = new HashMap<>();
         try (InputStream in = JavaOptionsRule.class.getResourceAsStream("java-17-options.txt")) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                     .map(line -> line.split(" ", 3))
-                    .forEach(words -> known.put(words[1], words[0] + (words.length > 2 ? " " + words[2] : "")));
+                    .forEach(words -> definitions.put(words[1], words[0] + (words.length > 2 ? " " + words[2] : "")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return known;
+        return definitions;
     }
 
     @Override
@@ -60,14 +60,14 @@ public final class JavaOptionsRule implements SpecRule {
                 .filter(Scalar.class::isInstance)
                 .map(Scalar.class::cast)
                 .toList();
-        List<String> texts = options.stream().map(Scalar::text).toList();
-        if (texts.contains(IGNORE)) {
+        List<String> optionValues = options.stream().map(Scalar::text).toList();
+        if (optionValues.contains(IGNORE_UNRECOGNIZED)) {
             return;
         }
-        for (int index = 0; index < texts.size(); index++) {
+        for (int index = 0; index < optionValues.size(); index++) {
             Scalar option = options.get(index);
             String field = "spec.jvm.options[" + index + "]";
-            findError(texts.get(index), texts.subList(0, index)).ifPresent(text -> {
+            findError(optionValues.get(index), optionValues.subList(0, index)).ifPresent(text -> {
                 if (hasJava17(spec)) {
                     findings.violation(option.location(), field, text);
                 } else {
@@ -77,9 +77,9 @@ public final class JavaOptionsRule implements SpecRule {
         }
     }
 
-    private boolean isAccepted(String correction, List<String> before) {
+    private boolean isAccepted(String correction, List<String> precedingOptions) {
         return jvmRule.findError(correction).isEmpty()
-                && findError(correction, before).isEmpty();
+                && findError(correction, precedingOptions).isEmpty();
     }
 
     private static boolean hasJava17(Mapping spec) {
@@ -88,51 +88,53 @@ public final class JavaOptionsRule implements SpecRule {
                                 BEFORE_JAVA_17.matcher(version.text()).matches())
                         .isEmpty()
                 && spec.scalar("image")
-                        .filter(image -> !OFFICIAL.matcher(image.text()).matches())
+                        .filter(image -> !OFFICIAL_IMAGE.matcher(image.text()).matches())
                         .isEmpty();
     }
 
-    private Optional<String> findError(String option, List<String> before) {
-        Matcher parts = OPTION.matcher(option);
-        if (!parts.matches()) {
+    private Optional<String> findError(String option, List<String> precedingOptions) {
+        Matcher matcher = OPTION.matcher(option);
+        if (!matcher.matches()) {
             return Optional.empty();
         }
-        String name = parts.group(2);
-        String known = KNOWN.get(name);
-        if (known == null) {
-            String unknown = "Java 17 does not know " + name + ", and would not start: ";
-            return Optional.of(Suggestion.closest(name, KNOWN.keySet())
-                    .filter(suggestion ->
-                            isAccepted("-XX:" + parts.group(1) + suggestion + option.substring(parts.end(2)), before))
-                    .map(suggestion -> unknown + "did you mean " + suggestion + "?")
-                    .orElseGet(() -> Intent.explained(unknown + "remove it", option)));
+        String name = matcher.group(2);
+        String definition = KNOWN_OPTIONS.get(name);
+        if (definition == null) {
+            String messagePrefix = "Java 17 does not know " + name + ", and would not start: ";
+            return Optional.of(Suggestion.closest(name, KNOWN_OPTIONS.keySet())
+                    .filter(suggestion -> isAccepted(
+                            "-XX:" + matcher.group(1) + suggestion + option.substring(matcher.end(2)),
+                            precedingOptions))
+                    .map(suggestion -> messagePrefix + "did you mean " + suggestion + "?")
+                    .orElseGet(() -> Intent.explained(messagePrefix + "remove it", option)));
         }
-        boolean isSwitch = known.startsWith("switch");
-        if (isSwitch == parts.group(1).isEmpty()) {
+        boolean isSwitch = definition.startsWith("switch");
+        if (isSwitch == matcher.group(1).isEmpty()) {
             String form = isSwitch ? "+" + name + " or -XX:-" + name : name + "=VALUE";
             return Optional.of(
-                    isAccepted("-XX:" + (isSwitch ? "+" + name : name + "=1"), before)
+                    isAccepted("-XX:" + (isSwitch ? "+" + name : name + "=1"), precedingOptions)
                             ? "must be written as -XX:" + form
                             : "Java would not start with " + name + (isSwitch ? " without + or -" : " as a switch")
                                     + ": remove it");
         }
-        Optional<String> other = before.stream()
-                .filter(earlier ->
-                        !earlier.equals(option) && COLLECTOR.matcher(earlier).matches())
+        Optional<String> otherCollector = precedingOptions.stream()
+                .filter(precedingOption -> !precedingOption.equals(option)
+                        && COLLECTOR.matcher(precedingOption).matches())
                 .findFirst();
-        if (other.isPresent() && COLLECTOR.matcher(option).matches()) {
-            return Optional.of("Java would not start with two collectors: remove it, or " + other.get());
+        if (otherCollector.isPresent() && COLLECTOR.matcher(option).matches()) {
+            return Optional.of("Java would not start with two collectors: remove it, or " + otherCollector.get());
         }
-        if (known.endsWith("experimental") && !before.contains(EXPERIMENTAL)) {
-            return Optional.of(
-                    "Java would not start with this experimental option alone: add " + EXPERIMENTAL + " before it");
+        if (definition.endsWith("experimental") && !precedingOptions.contains(UNLOCK_EXPERIMENTAL)) {
+            return Optional.of("Java would not start with this experimental option alone: add " + UNLOCK_EXPERIMENTAL
+                    + " before it");
         }
         // Any other diagnostic option is rejected by JvmRule, or allowed by the policy.
-        return known.endsWith("diagnostic")
-                        && !before.contains(DIAGNOSTIC)
+        return definition.endsWith("diagnostic")
+                        && !precedingOptions.contains(UNLOCK_DIAGNOSTIC)
                         && SafeJvmOptions.findError(option).isEmpty()
-                ? Optional.of("Java would not start with this diagnostic option alone: remove it, or add " + DIAGNOSTIC
-                        + " before it if the daemon's policy allows that (ENSEMBLED_JVM_OPTIONS=any)")
+                ? Optional.of(
+                        "Java would not start with this diagnostic option alone: remove it, or add " + UNLOCK_DIAGNOSTIC
+                                + " before it if the daemon's policy allows that (ENSEMBLED_JVM_OPTIONS=any)")
                 : Optional.empty();
     }
 }

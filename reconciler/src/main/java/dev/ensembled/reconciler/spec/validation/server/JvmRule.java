@@ -24,20 +24,20 @@ public final class JvmRule implements SpecRule {
     private static final BigDecimal MAX_HEAP = BigDecimal.valueOf(256L << 30);
     private static final Pattern OPTION = Pattern.compile(EnsembleSpec.OPTION_PATTERN);
     /** Characters that the shell may interpret. An asterisk is safe, because no file name matches an option. */
-    private static final Pattern SHELL = Pattern.compile("[^A-Za-z0-9_@%+=:,./*-]");
+    private static final Pattern SHELL_CHARACTER = Pattern.compile("[^A-Za-z0-9_@%+=:,./*-]");
 
-    private static final Pattern HEAP =
+    private static final Pattern HEAP_OPTION =
             Pattern.compile("-Xm[xsn].*|-XX:(Initial|Max|Min)(Heap|RAM).*|-XX:[+-]UseContainerSupport");
-    private static final Pattern ALLOWED = Pattern.compile(
+    private static final Pattern SUPPORTED_OPTION = Pattern.compile(
             "-(D[^=]|X|ea|da|esa|dsa|javaagent:|agentlib:|agentpath:|verbose:|server$)\\S*|--(add-|enable-|illegal-)\\S+");
     private static final String ZOOKEEPER_PROPERTY = "-Dzookeeper.";
     private static final List<String> DNS_CACHE_OPTIONS =
             List.of("-Dsun.net.inetaddr.ttl", "-Dsun.net.inetaddr.negative.ttl", "-Dnetworkaddress.cache");
 
-    private final JvmOptions accepted;
+    private final JvmOptions policy;
 
-    public JvmRule(JvmOptions accepted) {
-        this.accepted = accepted;
+    public JvmRule(JvmOptions policy) {
+        this.policy = policy;
     }
 
     @Override
@@ -72,9 +72,9 @@ public final class JvmRule implements SpecRule {
                         heap.location(), "spec.jvm.heap", "must be from 64Mi to 256Gi, not " + heap.text()));
     }
 
-    /** Why an option is rejected; empty if it is accepted. */
+    /** Returns the error for an option; empty if the option is accepted. */
     Optional<String> findError(String option) {
-        if (HEAP.matcher(option).matches()) {
+        if (HEAP_OPTION.matcher(option).matches()) {
             return Optional.of("the heap size is set by spec.jvm.heap: remove " + option);
         }
         if (DNS_CACHE_OPTIONS.stream().anyMatch(option::startsWith)) {
@@ -83,22 +83,22 @@ public final class JvmRule implements SpecRule {
         }
         if (option.startsWith(ZOOKEEPER_PROPERTY)) {
             String key = option.substring(ZOOKEEPER_PROPERTY.length()).replaceFirst("=.*", "");
-            Optional<String> owned = OwnedKeys.whyOwned(key);
-            if (owned.isPresent()) {
-                return Optional.of("ensembled owns " + key + ": " + owned.get() + ". Remove it");
+            Optional<String> ownershipReason = OwnedKeys.whyOwned(key);
+            if (ownershipReason.isPresent()) {
+                return Optional.of("ensembled owns " + key + ": " + ownershipReason.get() + ". Remove it");
             }
             if (VoteCountingRule.isVoteCountingKey(key)) {
                 return Optional.of("ZooKeeper does not read " + key + " from a system property: set it in spec.config");
             }
         }
-        if (SHELL.matcher(option).find()) {
+        if (SHELL_CHARACTER.matcher(option).find()) {
             return Optional.of(
                     "must contain only letters, digits and _ @ % + = : , . / * -, since the shell that starts the JVM"
                             + " interprets other characters");
         }
-        if (!ALLOWED.matcher(option).matches()) {
+        if (!SUPPORTED_OPTION.matcher(option).matches()) {
             return Optional.of(option + " is not a supported option: use options of the JVM, such as -D, -X or -XX:");
         }
-        return accepted == JvmOptions.ANY ? Optional.empty() : SafeJvmOptions.findError(option);
+        return policy == JvmOptions.ANY ? Optional.empty() : SafeJvmOptions.findError(option);
     }
 }

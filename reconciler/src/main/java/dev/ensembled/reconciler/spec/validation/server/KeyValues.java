@@ -28,15 +28,15 @@ final class KeyValues {
 
     private KeyValues() {}
 
-    /** What is wrong with a value; empty if it is valid. */
+    /** Returns the error for a value; empty if the value is valid. */
     static Optional<String> findError(String key, String value) {
         return RANGES.containsKey(key)
                 ? RANGES.get(key).findError(value)
-                : kind(key).findError(value);
+                : kindOf(key).findError(value);
     }
 
     /** Returns a warning if the value is valid but risky. */
-    static Optional<String> warning(String key, String value) {
+    static Optional<String> findWarning(String key, String value) {
         if (key.equals("extendedTypesEnabled") && value.equals("false")) {
             return Optional.of("servers delete existing znodes with a time to live when they start");
         }
@@ -46,7 +46,7 @@ final class KeyValues {
     }
 
     /** Returns the type of a key's value. Any name may follow {@code authProvider.}. */
-    static ValueKind kind(String key) {
+    static ValueKind kindOf(String key) {
         ValueKind fallback = key.startsWith("authProvider.") ? ValueKind.CLASS : ValueKind.TEXT;
         return ServerKeys.of(key).map(ServerKey::kind).orElse(fallback);
     }

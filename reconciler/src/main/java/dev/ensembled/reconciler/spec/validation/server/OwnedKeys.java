@@ -21,7 +21,7 @@ public final class OwnedKeys {
     private static final String MEMBERSHIP = "the membership is set by spec.voters and spec.observers";
 
     /** The keys that ensembled sets or forbids, with the reason. A key that ends in a dot is a prefix. */
-    private static final Map<String, String> OWNED = owned();
+    private static final Map<String, String> REASONS_BY_KEY = buildOwnedKeys();
 
     /** Prefixes that any name may follow. */
     private static final List<String> PREFIXES = List.of("authProvider.", "metricsProvider.");
@@ -30,64 +30,64 @@ public final class OwnedKeys {
 
     private OwnedKeys() {}
 
-    private static Map<String, String> owned() {
-        Map<String, String> owned = new LinkedHashMap<>();
-        String volumes = "the mount paths of the volumes are fixed";
-        put(owned, volumes, "dataDir", "dataLogDir");
-        put(owned, "it contains the initial membership, and the servers update it", "dynamicConfigFile");
-        put(owned, PORTS, "clientPort", "clientPortAddress");
-        put(owned, QUORUM_TLS, "ssl.quorum.", "sslQuorum", "sslQuorumReloadCertFiles", "portUnification");
-        put(owned, TLS, "secureClientPort", "secureClientPortAddress", "ssl.");
-        put(owned, TLS, "client.portUnification", "client.certReload");
-        put(owned, SASL, "quorum.auth.");
-        put(owned, "it is set to false, so that an ensemble of one server can grow", "standaloneEnabled");
-        put(owned, "it is set to true, since the membership is changed by reconfiguration", "reconfigEnabled");
-        put(owned, "the value depends on the platform", "electionPortBindRetry", "quorumListenOnAllIPs");
-        put(owned, MEMBERSHIP, "peerType", "electionAlg", "electionPort", "myid", "version", "server.");
+    private static Map<String, String> buildOwnedKeys() {
+        Map<String, String> reasons = new LinkedHashMap<>();
+        String volumeReason = "the mount paths of the volumes are fixed";
+        put(reasons, volumeReason, "dataDir", "dataLogDir");
+        put(reasons, "it contains the initial membership, and the servers update it", "dynamicConfigFile");
+        put(reasons, PORTS, "clientPort", "clientPortAddress");
+        put(reasons, QUORUM_TLS, "ssl.quorum.", "sslQuorum", "sslQuorumReloadCertFiles", "portUnification");
+        put(reasons, TLS, "secureClientPort", "secureClientPortAddress", "ssl.");
+        put(reasons, TLS, "client.portUnification", "client.certReload");
+        put(reasons, SASL, "quorum.auth.");
+        put(reasons, "it is set to false, so that an ensemble of one server can grow", "standaloneEnabled");
+        put(reasons, "it is set to true, since the membership is changed by reconfiguration", "reconfigEnabled");
+        put(reasons, "the value depends on the platform", "electionPortBindRetry", "quorumListenOnAllIPs");
+        put(reasons, MEMBERSHIP, "peerType", "electionAlg", "electionPort", "myid", "version", "server.");
         put(
-                owned,
+                reasons,
                 "with no, the leader reports that it is not serving, and cannot be distinguished from a failed server",
                 "leaderServes");
-        put(owned, "it would disable access control for all clients", "skipACL");
+        put(reasons, "it would disable access control for all clients", "skipACL");
         put(
-                owned,
+                reasons,
                 "only ensembled uses the super user, and the digest is a secret",
                 "DigestAuthenticationProvider.",
                 "superUser");
-        put(owned, "only ensembled uses the super user", "X509AuthenticationProvider.superUser");
+        put(reasons, "only ensembled uses the super user", "X509AuthenticationProvider.superUser");
         put(
-                owned,
+                reasons,
                 "only ensembled uses the super user, and the value is a password",
                 "SASLAuthenticationProvider.superPassword");
         put(
-                owned,
+                reasons,
                 "it is meant for the tests of ZooKeeper, and can lose data",
                 "testingonly.initialZxid",
                 "test.allowDiscontinuousProposals");
-        put(owned, "a server with an empty volume cannot start without it", "datadir.autocreate");
-        String blank = "it would allow a server to vote that has lost its data";
-        put(owned, blank, "db.autocreate", "snapshot.trust.empty");
-        return owned;
+        put(reasons, "a server with an empty volume cannot start without it", "datadir.autocreate");
+        String dataLossReason = "it would allow a server to vote that has lost its data";
+        put(reasons, dataLossReason, "db.autocreate", "snapshot.trust.empty");
+        return reasons;
     }
 
-    private static void put(Map<String, String> owned, String reason, String... keys) {
-        List.of(keys).forEach(key -> owned.put(key, reason));
+    private static void put(Map<String, String> reasons, String reason, String... keys) {
+        List.of(keys).forEach(key -> reasons.put(key, reason));
     }
 
     /** Returns why a key cannot be set; empty if it can. */
     public static Optional<String> whyOwned(String key) {
-        String exact = OWNED.get(key);
-        if (exact != null) {
-            return Optional.of(exact);
+        String exactMatch = REASONS_BY_KEY.get(key);
+        if (exactMatch != null) {
+            return Optional.of(exactMatch);
         }
-        return OWNED.entrySet().stream()
+        return REASONS_BY_KEY.entrySet().stream()
                 .filter(entry -> entry.getKey().endsWith(".") && key.startsWith(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }
 
-    /** Whether ZooKeeper is known to read a key of zoo.cfg. */
-    static boolean known(String key) {
+    /** Whether ZooKeeper is known to read this zoo.cfg key. */
+    static boolean isKnown(String key) {
         return ServerKeys.names().contains(key)
                 || SERVER_LINE.matcher(key).matches()
                 || VoteCountingRule.isVoteCountingKey(key)
@@ -95,7 +95,7 @@ public final class OwnedKeys {
     }
 
     /** Returns an error if the spec's ZooKeeper version is too old for the key. */
-    static Optional<String> tooNew(ServerKeys.ServerKey key, Mapping spec) {
+    static Optional<String> findVersionError(ServerKeys.ServerKey key, Mapping spec) {
         return spec.string("version")
                 .map(Scalar::text)
                 .filter(version -> !key.isReadBy(version))
@@ -104,7 +104,7 @@ public final class OwnedKeys {
     }
 
     /** Suggests a correction for an unknown key: a difference in case, or a typo in a long name. */
-    static Optional<String> suggestion(String key) {
+    static Optional<String> suggestKey(String key) {
         Optional<String> prefix = PREFIXES.stream()
                 .filter(candidate ->
                         key.regionMatches(true, 0, candidate, 0, candidate.length()) && !key.startsWith(candidate))
@@ -113,7 +113,7 @@ public final class OwnedKeys {
             return prefix.map(candidate -> candidate + key.substring(candidate.length()));
         }
         Set<String> names = new TreeSet<>(ServerKeys.names());
-        OWNED.keySet().stream().filter(name -> !name.endsWith(".")).forEach(names::add);
+        REASONS_BY_KEY.keySet().stream().filter(name -> !name.endsWith(".")).forEach(names::add);
         return Suggestion.closest(key, names)
                 .filter(name ->
                         key.length() > 5 || name.toLowerCase(Locale.ROOT).equals(key.toLowerCase(Locale.ROOT)));

@@ -27,27 +27,27 @@ public final class RequiredLoginRule implements SpecRule {
     /** Every server has providers for these schemes, and ensembled always authenticates with {@code digest}. */
     private static final Set<String> BUILT_IN_SCHEMES = Set.of("digest", "ip");
 
-    private static final String USERS = "set spec.credentials.users to true (docs/users.md)";
+    private static final String ENABLE_USERS_HINT = "set spec.credentials.users to true (docs/users.md)";
 
     @Override
     public void check(Mapping spec, Findings findings) {
         checkJvmOptions(spec, findings);
-        Optional<Scalar> saslOnly = enabled(spec, SASL_ONLY);
-        if (saslOnly.isPresent()) {
+        Optional<Scalar> saslOnlyFlag = findEnabledFlag(spec, SASL_ONLY);
+        if (saslOnlyFlag.isPresent()) {
             if (!hasUsers(spec)) {
                 findings.violation(
-                        saslOnly.get().location(),
+                        saslOnlyFlag.get().location(),
                         path(SASL_ONLY),
-                        "ensembled could not log in by SASL, and no server would serve it: " + USERS);
+                        "ensembled could not log in by SASL, and no server would serve it: " + ENABLE_USERS_HINT);
             }
             return;
         }
-        enabled(spec, ENABLED).ifPresent(enabled -> spec.scalar("config", SCHEMES)
+        findEnabledFlag(spec, ENABLED).ifPresent(enabledFlag -> spec.scalar("config", SCHEMES)
                 .ifPresentOrElse(
                         schemes -> findError(spec, schemes)
                                 .ifPresent(text -> findings.violation(schemes.location(), path(SCHEMES), text)),
                         () -> findings.violation(
-                                enabled.location(),
+                                enabledFlag.location(),
                                 path(ENABLED),
                                 "no server would serve with it unless " + SCHEMES
                                         + " is set: add it, for example with the value sasl")));
@@ -57,15 +57,15 @@ public final class RequiredLoginRule implements SpecRule {
     private static void checkJvmOptions(Mapping spec, Findings findings) {
         for (SystemProperty property : SystemProperty.of(spec)) {
             property.key()
-                    .filter(key -> rejects(property))
+                    .filter(key -> isRejected(property))
                     .map(key -> new Correction(key, property.value(), spec)
-                            .advice("set " + key + " in spec.config instead"))
+                            .buildAdvice("set " + key + " in spec.config instead"))
                     .ifPresent(advice -> findings.violation(property.location(), property.field(), advice));
         }
     }
 
-    static boolean rejects(SystemProperty property) {
-        return Stream.of(SASL_ONLY, ENABLED, SCHEMES).anyMatch(property::sets)
+    static boolean isRejected(SystemProperty property) {
+        return Stream.of(SASL_ONLY, ENABLED, SCHEMES).anyMatch(property::hasKey)
                 && !property.value().isEmpty();
     }
 
@@ -94,7 +94,7 @@ public final class RequiredLoginRule implements SpecRule {
     private static String missingProviderMessage(String scheme) {
         String remedy =
                 switch (scheme) {
-                    case SASL -> USERS;
+                    case SASL -> ENABLE_USERS_HINT;
                     case X509 -> "set spec.tls.client (docs/tls.md)";
                     default -> "use digest, sasl or x509, separated by commas, or set authProvider." + scheme;
                 };
@@ -121,7 +121,7 @@ public final class RequiredLoginRule implements SpecRule {
                 + (schemes.contains(X509)
                         ? "set required to true and authentication to Need in spec.tls.client, or add sasl and "
                         : "add sasl and ")
-                + USERS;
+                + ENABLE_USERS_HINT;
     }
 
     private static boolean hasUsers(Mapping spec) {
@@ -129,7 +129,7 @@ public final class RequiredLoginRule implements SpecRule {
     }
 
     /** Parses the flag as ZooKeeper does, which also accepts the string "true". */
-    private static Optional<Scalar> enabled(Mapping spec, String key) {
+    private static Optional<Scalar> findEnabledFlag(Mapping spec, String key) {
         return spec.scalar("config", key).filter(value -> value.text().equalsIgnoreCase("true"));
     }
 

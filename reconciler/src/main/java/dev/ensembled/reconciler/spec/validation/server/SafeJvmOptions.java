@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  * Unknown options are rejected, because no denylist could cover every harmful option of every JVM.
  */
 final class SafeJvmOptions {
-    private static final String ALLOW = ": remove it. The daemon's policy can allow it (ENSEMBLED_JVM_OPTIONS=any)";
+    private static final String POLICY_HINT =
+            ": remove it. The daemon's policy can allow it (ENSEMBLED_JVM_OPTIONS=any)";
 
     /** More specific reasons for rejected options, keyed by the option's prefix. */
     private static final Map<String, String> REASONS = Map.ofEntries(
@@ -30,21 +31,21 @@ final class SafeJvmOptions {
             Map.entry("-Dzookeeper.log.", "moves the log from which ensembled reads why a server terminated"));
 
     private static final Pattern SWITCH = Pattern.compile("-XX:[+-](\\w+)");
-    private static final Pattern NUMBER = Pattern.compile("-XX:\\w+=[0-9]+(\\.[0-9]+)?[kKmMgGtT]?");
-    private static final Pattern NOT_NUMERIC = Pattern.compile(
+    private static final Pattern NUMERIC_OPTION = Pattern.compile("-XX:\\w+=[0-9]+(\\.[0-9]+)?[kKmMgGtT]?");
+    private static final Pattern STRING_OPTION = Pattern.compile(
             "-XX:(OnError|OnOutOfMemoryError|Flags|VMOptionsFile|\\w*(File|Path|Command|Options|At))=.*");
-    private static final Pattern WORD = Pattern.compile(
+    private static final Pattern ENUM_OPTION = Pattern.compile(
             "-XX:(NativeMemoryTracking=(off|summary|detail)" + "|ShenandoahGC(Mode|Heuristics)=[a-z]+)");
-    private static final Pattern FILE = Pattern.compile("(?:-XX:(?:ErrorFile|HeapDumpPath)=|-Xloggc:)(.+)");
+    private static final Pattern FILE_OPTION = Pattern.compile("(?:-XX:(?:ErrorFile|HeapDumpPath)=|-Xloggc:)(.+)");
     private static final Pattern LOG_DIRECTORY = Pattern.compile("/logs(/[A-Za-z0-9_%-][A-Za-z0-9_.%-]*)*/?");
 
     /** Switches that make a JVM run other code, open it to other processes, or leave files. */
-    private static final Pattern BAD_SWITCH =
+    private static final Pattern UNSAFE_SWITCH =
             Pattern.compile("(?i).*(JVMCI|UnlockDiagnostic|WhiteBox|Attach|Agent|ManagementServer"
                     + "|MessageBox|FlightRecorder|Dump(?!OnOutOfMemoryError)|SharedArchive|SaveToFile|LogVMOutput|LogCompilation"
                     + "|Replay|AllowRedefinition|DisableAttach|AllowUserSignalHandlers|AbortVM|CrashOn).*");
 
-    private static final Pattern PLAIN = Pattern.compile(
+    private static final Pattern SIMPLE_OPTION = Pattern.compile(
             "-Xss[0-9]+[kKmMgG]?|-X(int|comp|mixed|batch|rs|noclassgc|diag)"
                     + "|-Xcheck:jni|-Xshare:(auto|on|off)|-XshowSettings(:\\w+)?|-Xverify:\\w+|-server"
                     + "|-(ea|da|esa|dsa|enableassertions|disableassertions)(:[\\w.]+)?|-verbose:(gc|class|jni|module)"
@@ -68,7 +69,7 @@ final class SafeJvmOptions {
             "user.language",
             "user.timezone");
 
-    /** A file in the pod, not a URL. */
+    /** Matches a JAAS configuration that is a file in the pod, not a URL. */
     private static final Pattern LOGIN_FILE = Pattern.compile("-Djava\\.security\\.auth\\.login\\.config==?/[\\w./-]+");
 
     private static final List<String> PROPERTY_PREFIXES = List.of("zookeeper.", "jute.", "jdk.tls.");
@@ -77,11 +78,11 @@ final class SafeJvmOptions {
 
     /** Returns why an option is rejected; empty if it is harmless. */
     static Optional<String> findError(String option) {
-        return isSafe(option) ? Optional.empty() : Optional.of(reason(option) + ALLOW);
+        return isSafe(option) ? Optional.empty() : Optional.of(explainRejection(option) + POLICY_HINT);
     }
 
-    private static String reason(String option) {
-        Matcher file = FILE.matcher(option);
+    private static String explainRejection(String option) {
+        Matcher file = FILE_OPTION.matcher(option);
         if (file.matches() || option.startsWith("-Xlog")) {
             return option + " writes a file, which is allowed only below /logs";
         }
@@ -97,7 +98,7 @@ final class SafeJvmOptions {
             return LOGIN_FILE.matcher(option).matches()
                     || isSafeProperty(option.substring(2).replaceFirst("=.*", ""));
         }
-        Matcher file = FILE.matcher(option);
+        Matcher file = FILE_OPTION.matcher(option);
         if (file.matches()) {
             return isLogFile(file.group(1));
         }
@@ -106,16 +107,20 @@ final class SafeJvmOptions {
         }
         Matcher flag = SWITCH.matcher(option);
         if (flag.matches()) {
-            return !BAD_SWITCH.matcher(flag.group(1)).matches();
+            return !UNSAFE_SWITCH.matcher(flag.group(1)).matches();
         }
         return isSafeNumber(option)
-                || WORD.matcher(option).matches()
-                || PLAIN.matcher(option).matches();
+                || ENUM_OPTION.matcher(option).matches()
+                || SIMPLE_OPTION.matcher(option).matches();
     }
 
-    /** Whether the option has a harmless numeric value. Some do not: OnError=1 would run the command "1". */
+    /**
+     * Whether the option has a harmless numeric value. Not every number is harmless: OnError=1 would run the command
+     * "1".
+     */
     private static boolean isSafeNumber(String option) {
-        return NUMBER.matcher(option).matches() && !NOT_NUMERIC.matcher(option).matches();
+        return NUMERIC_OPTION.matcher(option).matches()
+                && !STRING_OPTION.matcher(option).matches();
     }
 
     private static boolean isSafeProperty(String name) {
@@ -125,13 +130,13 @@ final class SafeJvmOptions {
     }
 
     /**
-     * Whether only ZooKeeper reads this property. {@link SystemPropertyRule} checks those, and suggests the right
-     * setting.
+     * Whether only ZooKeeper reads this property. {@link SystemPropertyRule} checks such properties, and suggests the
+     * right setting.
      */
     private static boolean isZooKeeperProperty(String name) {
         return !name.startsWith("java.")
                 && (ServerKeys.of(name).isPresent()
-                        || ServerKeys.ofHeading(name).isPresent());
+                        || ServerKeys.findByHeading(name).isPresent());
     }
 
     /** {@code -Xlog[:what[:output[:decorators[:options]]]]}, where an output that is not a stream is a file. */

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The keys that ZooKeeper reads, and where it reads each: from zoo.cfg directly, from a {@code zookeeper.} system
+ * The keys that ZooKeeper reads, and where it reads each key: from zoo.cfg directly, from a {@code zookeeper.} system
  * property that it derives from zoo.cfg, or from a system property that zoo.cfg cannot set. The list was taken from the
  * server's classes, because the administrator's guide does not always use the names that the server reads.
  */
 public final class ServerKeys {
     private static final String RESOURCE = "zoo-cfg-keys.txt";
-    private static final String OLDEST = "3.8";
+    private static final String OLDEST_SERIES = "3.8";
     private static final SortedMap<String, ServerKey> KEYS = new TreeMap<>();
     private static final SortedMap<String, String> HEADINGS = new TreeMap<>();
 
@@ -44,7 +44,7 @@ public final class ServerKeys {
 
         /** Whether a server of this version reads the key. */
         boolean isReadBy(String version) {
-            return since.equals(OLDEST) || !version.startsWith(OLDEST + ".");
+            return since.equals(OLDEST_SERIES) || !version.startsWith(OLDEST_SERIES + ".");
         }
     }
 
@@ -55,7 +55,7 @@ public final class ServerKeys {
     }
 
     /** Returns the key described under a heading of the administrator's guide, if the heading differs from the key. */
-    static Optional<String> ofHeading(String heading) {
+    static Optional<String> findByHeading(String heading) {
         return Optional.ofNullable(HEADINGS.get(heading));
     }
 
@@ -78,7 +78,7 @@ public final class ServerKeys {
 
     private static void load() {
         String section = "";
-        for (String line : text().lines().toList()) {
+        for (String line : readResource().lines().toList()) {
             if (line.startsWith("[")) {
                 section = line.substring(1, line.indexOf(']'));
             } else if (!line.isBlank() && !line.startsWith("#")) {
@@ -94,10 +94,11 @@ public final class ServerKeys {
         }
         Where where = Where.valueOf(section.toUpperCase(java.util.Locale.ROOT));
         KEYS.put(
-                words[0], new ServerKey(words[0], where, ValueKind.of(words[1]), words.length > 2 ? words[2] : OLDEST));
+                words[0],
+                new ServerKey(words[0], where, ValueKind.of(words[1]), words.length > 2 ? words[2] : OLDEST_SERIES));
     }
 
-    private static String text() {
+    private static String readResource() {
         try (InputStream in = ServerKeys.class.getResourceAsStream(RESOURCE)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -31,10 +31,10 @@ record SystemProperty(String name, String value, Location location, String field
         List<SystemProperty> properties = new ArrayList<>();
         for (int index = 0; index < Math.min(options.size(), MAX_OPTIONS); index++) {
             if (options.get(index) instanceof Scalar option) {
-                Matcher parts = OPTION.matcher(option.text());
-                if (parts.matches()) {
+                Matcher matcher = OPTION.matcher(option.text());
+                if (matcher.matches()) {
                     properties.add(new SystemProperty(
-                            parts.group(1), parts.group(2), option.location(), "spec.jvm.options[" + index + "]"));
+                            matcher.group(1), matcher.group(2), option.location(), "spec.jvm.options[" + index + "]"));
                 }
             }
         }
@@ -48,7 +48,7 @@ record SystemProperty(String name, String value, Location location, String field
                 : Optional.of(name).filter(PREFIX_OPTIONAL::contains);
     }
 
-    boolean sets(String key) {
+    boolean hasKey(String key) {
         return key().filter(key::equals).isPresent();
     }
 }

@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Checks options such as {@code -Dzookeeper.snapCount=5} like {@code config} keys, and rejects options that zoo.cfg
- * would override. Some mistakes that are errors in {@code config} are only warnings here, because released versions
- * accept such options. {@link JvmRule} rejects the options that ensembled owns.
+ * Checks options such as {@code -Dzookeeper.snapCount=5} in the same way as {@code config} keys, and rejects options
+ * that zoo.cfg would override. Some mistakes that are errors in {@code config} are only warnings here, because released
+ * versions accept such options. {@link JvmRule} rejects the options that ensembled owns.
  */
 public final class SystemPropertyRule implements SpecRule {
     private static final String LOG_LEVEL = "console.threshold";
     private static final Pattern LEVELS = Pattern.compile("(?i)TRACE|DEBUG|INFO|WARN|ERROR|OFF");
-    private static final Set<String> ALWAYS_WRITTEN = Set.of("4lw.commands.whitelist", "admin.enableServer");
-    private static final String UNREAD = "ZooKeeper does not read this property";
+    private static final Set<String> GENERATED_KEYS = Set.of("4lw.commands.whitelist", "admin.enableServer");
+    private static final String UNREAD_MESSAGE = "ZooKeeper does not read this property";
 
     @Override
     public void check(Mapping spec, Findings findings) {
@@ -30,15 +30,15 @@ public final class SystemPropertyRule implements SpecRule {
         for (int index = 0; index < properties.size(); index++) {
             SystemProperty property = properties.get(index);
             if (property.key().filter(SystemPropertyRule::isCheckedElsewhere).isPresent()
-                    || RequiredLoginRule.rejects(property)) {
+                    || RequiredLoginRule.isRejected(property)) {
                 continue;
             }
-            List<SystemProperty> later = properties.subList(index + 1, properties.size());
+            List<SystemProperty> laterProperties = properties.subList(index + 1, properties.size());
             findError(property, spec)
                     .ifPresentOrElse(
                             text -> findings.violation(property.location(), property.field(), text),
-                            () -> overrideWarning(property, later, spec)
-                                    .or(() -> warning(property, spec))
+                            () -> findOverrideWarning(property, laterProperties, spec)
+                                    .or(() -> findWarning(property, spec))
                                     .ifPresent(text -> findings.note(property.location(), property.field(), text)));
         }
     }
@@ -55,36 +55,38 @@ public final class SystemPropertyRule implements SpecRule {
         if (name.startsWith(PREFIX)) {
             return findPrefixedError(name.substring(PREFIX.length()), property.value(), spec);
         }
-        Optional<ServerKey> known = ServerKeys.of(name);
-        if (known.filter(key -> key.where() == Where.JVM).isPresent()) {
-            return known.get().kind().findError(property.value()).map(text -> "the value of " + name + " " + text);
+        Optional<ServerKey> serverKey = ServerKeys.of(name);
+        if (serverKey.filter(key -> key.where() == Where.JVM).isPresent()) {
+            return serverKey.get().kind().findError(property.value()).map(text -> "the value of " + name + " " + text);
         }
-        return known.filter(
-                        key -> key.where() != Where.ELSEWHERE && property.key().isEmpty())
+        return serverKey
+                .filter(key -> key.where() != Where.ELSEWHERE && property.key().isEmpty())
                 .map(ServerKey::name)
-                .or(() -> ServerKeys.ofHeading(name))
+                .or(() -> ServerKeys.findByHeading(name))
                 .map(key -> "the server does not read the system property " + name + ": "
-                        + new Correction(key, property.value(), spec).advice("set " + key + " in spec.config"));
+                        + new Correction(key, property.value(), spec).buildAdvice("set " + key + " in spec.config"));
     }
 
     private static Optional<String> findPrefixedError(String key, String value, Mapping spec) {
-        Optional<ServerKey> known = ServerKeys.of(key);
-        String unread = "the server does not read " + PREFIX + key + ": ";
-        if (known.isEmpty()) {
-            return Correction.intendedKey(key).map(intendedKey -> unread + didYouMean(intendedKey, value, spec));
+        Optional<ServerKey> serverKey = ServerKeys.of(key);
+        String messagePrefix = "the server does not read " + PREFIX + key + ": ";
+        if (serverKey.isEmpty()) {
+            return Correction.findIntendedKey(key)
+                    .map(intendedKey -> messagePrefix + didYouMean(intendedKey, value, spec));
         }
-        Correction moved = new Correction(key, value, spec);
-        if (known.get().where() == Where.JVM) {
-            return Optional.of(unread + "remove it, and add " + moved.asOption());
+        Correction correction = new Correction(key, value, spec);
+        if (serverKey.get().where() == Where.JVM) {
+            return Optional.of(messagePrefix + "remove it, and add " + correction.suggestJvmOption());
         }
-        if (known.get().where() == Where.FILE || ALWAYS_WRITTEN.contains(key)) {
+        if (serverKey.get().where() == Where.FILE || GENERATED_KEYS.contains(key)) {
             return Optional.of("the server reads " + key + " from zoo.cfg, not from a system property: "
-                    + moved.advice("set it in spec.config"));
+                    + correction.buildAdvice("set it in spec.config"));
         }
         if (spec.find("config", key).isPresent()) {
             return Optional.of("spec.config also sets " + key + ", and takes precedence: remove one of the two");
         }
-        return OwnedKeys.tooNew(known.get(), spec).or(() -> known.get()
+        return OwnedKeys.findVersionError(serverKey.get(), spec).or(() -> serverKey
+                .get()
                 .kind()
                 .findError(value)
                 .map(text -> "the value of " + key + " "
@@ -92,30 +94,33 @@ public final class SystemPropertyRule implements SpecRule {
     }
 
     private static String didYouMean(String key, String value, Mapping spec) {
-        return new Correction(key, value, spec).advice("did you mean " + key + "? Set it in spec.config");
+        return new Correction(key, value, spec).buildAdvice("did you mean " + key + "? Set it in spec.config");
     }
 
-    private static Optional<String> overrideWarning(SystemProperty property, List<SystemProperty> later, Mapping spec) {
-        return later.stream()
-                .filter(other -> other.name().equals(property.name()))
+    private static Optional<String> findOverrideWarning(
+            SystemProperty property, List<SystemProperty> laterProperties, Mapping spec) {
+        return laterProperties.stream()
+                .filter(laterProperty -> laterProperty.name().equals(property.name()))
                 .map(SystemProperty::field)
                 .findFirst()
                 .or(() -> property.key()
                         .filter(key -> spec.find("config", key).isPresent() && !key.equals(LOG_LEVEL))
                         .map(key -> "spec.config"))
-                .map(other -> other + " also sets " + property.name() + ": remove one of the two");
+                .map(otherField -> otherField + " also sets " + property.name() + ": remove one of the two");
     }
 
-    private static Optional<String> warning(SystemProperty property, Mapping spec) {
+    private static Optional<String> findWarning(SystemProperty property, Mapping spec) {
         String value = property.value();
         String key = property.key().orElse(property.name());
-        if (ServerKeys.of(key).filter(known -> known.where() == Where.ELSEWHERE).isPresent()) {
+        if (ServerKeys.of(key)
+                .filter(serverKey -> serverKey.where() == Where.ELSEWHERE)
+                .isPresent()) {
             return Optional.of("is read by clients and tools only, not by servers: remove it");
         }
         if (property.key().isEmpty()) {
-            return Correction.intendedProperty(key)
+            return Correction.findIntendedProperty(key)
                     .filter(intendedKey -> !intendedKey.equals(key))
-                    .map(intendedKey -> UNREAD + ": " + didYouMean(intendedKey, value, spec));
+                    .map(intendedKey -> UNREAD_MESSAGE + ": " + didYouMean(intendedKey, value, spec));
         }
         if (key.equals(LOG_LEVEL)) {
             return LEVELS.matcher(value).matches()
@@ -123,20 +128,20 @@ public final class SystemPropertyRule implements SpecRule {
                     : Optional.of(
                             "is not a level of the log, which becomes DEBUG: use TRACE, DEBUG, INFO, WARN or ERROR");
         }
-        if (!OwnedKeys.known(key)) {
+        if (!OwnedKeys.isKnown(key)) {
             return Optional.of(unknownPropertyMessage(key, value, spec));
         }
         return new Correction(key, value, spec)
-                .rejection()
+                .findRejection()
                 .map(text -> text.startsWith("must ") ? "the value of " + key + " " + text : text)
-                .or(() -> KeyValues.warning(key, value));
+                .or(() -> KeyValues.findWarning(key, value));
     }
 
     private static String unknownPropertyMessage(String key, String value, Mapping spec) {
         return Intent.of(key)
-                .map(advice -> UNREAD + ". " + advice)
-                .or(() -> Correction.intendedProperty(key)
-                        .map(intendedKey -> UNREAD + ": " + didYouMean(intendedKey, value, spec)))
-                .orElse(UNREAD + ": remove it, unless a plugin does");
+                .map(advice -> UNREAD_MESSAGE + ". " + advice)
+                .or(() -> Correction.findIntendedProperty(key)
+                        .map(intendedKey -> UNREAD_MESSAGE + ": " + didYouMean(intendedKey, value, spec)))
+                .orElse(UNREAD_MESSAGE + ": remove it, unless a plugin does");
     }
 }

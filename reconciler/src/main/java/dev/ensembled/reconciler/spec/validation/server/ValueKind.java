@@ -51,8 +51,8 @@ enum ValueKind {
 
     /** Returns the error message for an invalid value; empty if the value is valid. */
     Optional<String> findError(String value) {
-        boolean fits = pattern.matcher(value).matches()
+        boolean isValid = pattern.matcher(value).matches()
                 && (this != INT || Long.parseLong(value) == (int) Long.parseLong(value));
-        return fits ? Optional.empty() : Optional.of("must be " + description);
+        return isValid ? Optional.empty() : Optional.of("must be " + description);
     }
 }

@@ -39,27 +39,27 @@ public final class VoteCountingRule implements SpecRule {
     @Override
     public void check(Mapping spec, Findings findings) {
         spec.mapping("config").ifPresent(config -> new QuorumCheck(findings, MembershipRule.voters(spec))
-                .check(select(config, GROUP), select(config, WEIGHT)));
+                .check(filterByPrefix(config, GROUP), filterByPrefix(config, WEIGHT)));
     }
 
-    private static Map<String, Field> select(Mapping config, String prefix) {
-        Map<String, Field> selected = new LinkedHashMap<>();
+    private static Map<String, Field> filterByPrefix(Mapping config, String prefix) {
+        Map<String, Field> matchingFields = new LinkedHashMap<>();
         config.fields().forEach((key, field) -> {
             if (key.startsWith(prefix)) {
-                selected.put(key, field);
+                matchingFields.put(key, field);
             }
         });
-        return selected;
+        return matchingFields;
     }
 
     /** Collects and validates the groups and weights of one spec. */
     private static final class QuorumCheck {
         private final Findings findings;
         private final Optional<Integer> voters;
-        private final Map<Integer, String> groupOf = new LinkedHashMap<>();
-        private final Map<Integer, Integer> weightOf = new LinkedHashMap<>();
+        private final Map<Integer, String> groupByVoter = new LinkedHashMap<>();
+        private final Map<Integer, Integer> weightByVoter = new LinkedHashMap<>();
         /** Whether every group and weight was valid. The checks that span all of them run only in that case. */
-        private boolean complete = true;
+        private boolean allEntriesValid = true;
 
         QuorumCheck(Findings findings, Optional<Integer> voters) {
             this.findings = findings;
@@ -69,14 +69,14 @@ public final class VoteCountingRule implements SpecRule {
         void check(Map<String, Field> groups, Map<String, Field> weights) {
             groups.forEach(this::checkGroup);
             weights.forEach(this::checkWeight);
-            if (complete && groups.isEmpty() && !weights.isEmpty()) {
-                String first = weights.keySet().iterator().next();
+            if (allEntriesValid && groups.isEmpty() && !weights.isEmpty()) {
+                String firstKey = weights.keySet().iterator().next();
                 findings.violation(
-                        weights.get(first).key(),
-                        path(first),
+                        weights.get(firstKey).key(),
+                        path(firstKey),
                         "weights require groups, without which ZooKeeper does not start: put every voter in a group,"
                                 + " such as group.1: '1:2:3', or remove the weights");
-            } else if (complete && !groups.isEmpty() && voters.isPresent()) {
+            } else if (allEntriesValid && !groups.isEmpty() && voters.isPresent()) {
                 checkEveryVoterHasGroup(groups.values().iterator().next());
                 checkNotAllWeightsZero(weights);
                 checkEveryVoterCanRestart(groups, weights);
@@ -88,7 +88,7 @@ public final class VoteCountingRule implements SpecRule {
                 reject(field, key, "must have the form group.N, with a number N without leading zeros");
                 return;
             }
-            value(field).ifPresent(value -> {
+            readValue(field).ifPresent(value -> {
                 if (!VOTERS.matcher(value.text()).matches()) {
                     reject(value, key, "must be ids of voters, separated by colons, such as '1:2:3'");
                     return;
@@ -102,12 +102,12 @@ public final class VoteCountingRule implements SpecRule {
                 reject(value, key, id + " is not a voter: " + describeVoters(voters.get()));
                 return;
             }
-            String other = groupOf.putIfAbsent(id, key);
-            if (other != null) {
+            String existingGroup = groupByVoter.putIfAbsent(id, key);
+            if (existingGroup != null) {
                 reject(
                         value,
                         key,
-                        "voter " + id + " is already in " + other + ": a voter must be in exactly one group");
+                        "voter " + id + " is already in " + existingGroup + ": a voter must be in exactly one group");
             }
         }
 
@@ -121,9 +121,9 @@ public final class VoteCountingRule implements SpecRule {
                 reject(field, key, id + " is not a voter: " + describeVoters(voters.get()));
                 return;
             }
-            value(field).ifPresent(value -> {
+            readValue(field).ifPresent(value -> {
                 if (value.text().matches("[0-9]{1,7}") && Integer.parseInt(value.text()) <= MAX_WEIGHT) {
-                    weightOf.put(id, Integer.parseInt(value.text()));
+                    weightByVoter.put(id, Integer.parseInt(value.text()));
                 } else {
                     reject(value, key, "must be a whole number from 0 to " + MAX_WEIGHT);
                 }
@@ -135,42 +135,43 @@ public final class VoteCountingRule implements SpecRule {
         }
 
         /** Returns the value; empty if it is missing, or invalid in a way that other rules report. */
-        private Optional<Scalar> value(Field field) {
+        private Optional<Scalar> readValue(Field field) {
             Optional<Scalar> value = Optional.of(field.value())
                     .filter(Scalar.class::isInstance)
                     .map(Scalar.class::cast)
                     .filter(scalar ->
                             scalar.kind() != ScalarKind.NULL && !scalar.text().isBlank() && Scalars.isPlain(scalar));
-            complete &= value.isPresent();
+            allEntriesValid &= value.isPresent();
             return value;
         }
 
         private void reject(Field field, String key, String message) {
-            complete = false;
+            allEntriesValid = false;
             findings.violation(field.key(), path(key), message);
         }
 
         private void reject(Scalar value, String key, String message) {
-            complete = false;
+            allEntriesValid = false;
             findings.violation(value.location(), path(key), message);
         }
 
-        private void checkEveryVoterHasGroup(Field first) {
-            List<String> missing = IntStream.rangeClosed(1, voters.orElseThrow())
-                    .filter(id -> !groupOf.containsKey(id))
+        private void checkEveryVoterHasGroup(Field firstGroup) {
+            List<String> ungroupedVoters = IntStream.rangeClosed(1, voters.orElseThrow())
+                    .filter(id -> !groupByVoter.containsKey(id))
                     .mapToObj(String::valueOf)
                     .toList();
-            if (!missing.isEmpty()) {
+            if (!ungroupedVoters.isEmpty()) {
                 findings.violation(
-                        first.key(),
+                        firstGroup.key(),
                         "spec.config",
-                        "voters without a group: " + String.join(", ", missing) + ". If there are groups, each of the "
-                                + voters.get() + " voters must be in exactly one");
+                        "voters without a group: " + String.join(", ", ungroupedVoters)
+                                + ". If there are groups, each of the " + voters.get()
+                                + " voters must be in exactly one");
             }
         }
 
         private void checkNotAllWeightsZero(Map<String, Field> weights) {
-            if (groupOf.keySet().stream().allMatch(id -> weightOf.getOrDefault(id, 1) == 0)) {
+            if (groupByVoter.keySet().stream().allMatch(id -> weightByVoter.getOrDefault(id, 1) == 0)) {
                 findings.violation(
                         weights.values().iterator().next().key(),
                         "spec.config",
@@ -180,29 +181,33 @@ public final class VoteCountingRule implements SpecRule {
 
         /** A server that every quorum needs can never be restarted, so the next change would wait forever. */
         private void checkEveryVoterCanRestart(Map<String, Field> groups, Map<String, Field> weights) {
-            List<Integer> needed = groupOf.keySet().stream()
+            List<Integer> essentialVoters = groupByVoter.keySet().stream()
                     .filter(voter -> voters.orElseThrow() > 1 && !isQuorumWithout(voter))
                     .sorted()
                     .toList();
-            if (complete && !needed.isEmpty()) {
-                String key = WEIGHT + "." + needed.get(0);
-                String group = groupOf.get(needed.get(0));
+            if (allEntriesValid && !essentialVoters.isEmpty()) {
+                String key = WEIGHT + "." + essentialVoters.get(0);
+                String group = groupByVoter.get(essentialVoters.get(0));
                 findings.note(
                         weights.getOrDefault(key, groups.get(group)).key(),
                         path(weights.containsKey(key) ? key : group),
                         "there is no quorum without voter "
-                                + needed.stream().map(String::valueOf).collect(Collectors.joining(", or without "))
+                                + essentialVoters.stream()
+                                        .map(String::valueOf)
+                                        .collect(Collectors.joining(", or without "))
                                 + ", which can therefore never be restarted: change the groups or weights, or each later"
                                 + " change will wait forever");
             }
         }
 
         /** Whether more than half of the groups keep more than half of their weight. */
-        private boolean isQuorumWithout(int absent) {
+        private boolean isQuorumWithout(int absentVoter) {
             Map<String, Integer> totalWeights = new LinkedHashMap<>();
-            groupOf.forEach((voter, group) -> totalWeights.merge(group, weightOf.getOrDefault(voter, 1), Integer::sum));
+            groupByVoter.forEach(
+                    (voter, group) -> totalWeights.merge(group, weightByVoter.getOrDefault(voter, 1), Integer::sum));
             Map<String, Integer> remainingWeights = new LinkedHashMap<>(totalWeights);
-            remainingWeights.merge(groupOf.get(absent), -weightOf.getOrDefault(absent, 1), Integer::sum);
+            remainingWeights.merge(
+                    groupByVoter.get(absentVoter), -weightByVoter.getOrDefault(absentVoter, 1), Integer::sum);
             long weightedGroups =
                     totalWeights.values().stream().filter(weight -> weight > 0).count();
             long groupsWithMajority = remainingWeights.entrySet().stream()

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 
 /**
  * Validates the keys and values of {@code config}. Obvious typos are rejected, and so are keys that ensembled owns
- * unless they repeat its value. Other unknown keys are passed on, because ZooKeeper turns them into system properties.
+ * unless they match the value that ensembled sets. Other unknown keys are passed on, because ZooKeeper turns them into
+ * system properties.
  */
 public final class ZooCfgRule implements SpecRule {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
@@ -46,53 +47,56 @@ public final class ZooCfgRule implements SpecRule {
 
     private static void checkKey(String key, Field field, Mapping spec, Findings findings) {
         String path = "spec.config." + key;
-        Optional<String> owned = OwnedKeys.whyOwned(key);
-        if (owned.isPresent()) {
-            String accepted =
+        Optional<String> ownershipReason = OwnedKeys.whyOwned(key);
+        if (ownershipReason.isPresent()) {
+            String alternative =
                     OwnedValues.of(key, spec).map(", or set it to "::concat).orElse("");
-            findings.violation(field.key(), path, "ensembled owns this key: " + owned.get() + ". Remove it" + accepted);
-        } else if (!KEY.matcher(key).matches()
-                || !KEY.matcher(withoutPrefix(key)).matches()) {
+            findings.violation(
+                    field.key(),
+                    path,
+                    "ensembled owns this key: " + ownershipReason.get() + ". Remove it" + alternative);
+        } else if (!KEY.matcher(key).matches() || !KEY.matcher(stripPrefix(key)).matches()) {
             findings.violation(field.key(), path, "must consist of letters, digits, dots, dashes and underscores");
         } else if (key.startsWith(PREFIX)) {
-            findings.violation(field.key(), path, prefixedKeyMessage(withoutPrefix(key), text(field), spec));
+            findings.violation(field.key(), path, prefixedKeyMessage(stripPrefix(key), textOf(field), spec));
         } else if (ServerKeys.of(key).isPresent()) {
             checkKnownKey(ServerKeys.of(key).get(), field, spec, findings);
-        } else if (!OwnedKeys.known(key)) {
+        } else if (!OwnedKeys.isKnown(key)) {
             checkUnknownKey(key, field, spec, findings);
         }
     }
 
-    private static String withoutPrefix(String key) {
+    private static String stripPrefix(String key) {
         return key.replaceFirst("^(zookeeper\\.)+", "");
     }
 
-    private static String text(Field field) {
+    private static String textOf(Field field) {
         return field.value() instanceof Scalar value ? value.text() : "";
     }
 
     private static String prefixedKeyMessage(String name, String value, Mapping spec) {
-        boolean exact = OwnedKeys.known(name)
+        boolean isExactMatch = OwnedKeys.isKnown(name)
                 || ServerKeys.of(name).isPresent()
                 || OwnedKeys.whyOwned(name).isPresent();
-        Optional<String> intendedKey =
-                exact ? Optional.of(name) : Correction.intendedKey(name).or(() -> Correction.intendedProperty(name));
+        Optional<String> intendedKey = isExactMatch
+                ? Optional.of(name)
+                : Correction.findIntendedKey(name).or(() -> Correction.findIntendedProperty(name));
         if (intendedKey.isEmpty() && Intent.of(name).isPresent()) {
             return Intent.explained("has no effect in zoo.cfg: remove it", name);
         }
         String key = intendedKey.orElse(name);
         return new Correction(key, value, spec)
-                .advice("must be " + key + ": ZooKeeper adds the prefix " + PREFIX + " itself");
+                .buildAdvice("must be " + key + ": ZooKeeper adds the prefix " + PREFIX + " itself");
     }
 
     /** Checks that this server version reads a known key from zoo.cfg. */
     private static void checkKnownKey(ServerKey key, Field field, Mapping spec, Findings findings) {
         Optional<String> error =
                 switch (key.where()) {
-                    case FILE, PROPERTY -> OwnedKeys.tooNew(key, spec);
+                    case FILE, PROPERTY -> OwnedKeys.findVersionError(key, spec);
                     case JVM ->
                         Optional.of("is a system property that zoo.cfg does not set: remove it, and add "
-                                + new Correction(key.name(), text(field), spec).asOption());
+                                + new Correction(key.name(), textOf(field), spec).suggestJvmOption());
                     case ELSEWHERE -> Optional.of("is read by clients and tools only, not by servers: remove it");
                 };
         error.ifPresent(text -> findings.violation(field.key(), "spec.config." + key.name(), text));
@@ -101,10 +105,10 @@ public final class ZooCfgRule implements SpecRule {
     private static void checkUnknownKey(String key, Field field, Mapping spec, Findings findings) {
         String path = "spec.config." + key;
         Optional<Correction> correction =
-                Correction.intendedKey(key).map(intendedKey -> new Correction(intendedKey, text(field), spec));
+                Correction.findIntendedKey(key).map(intendedKey -> new Correction(intendedKey, textOf(field), spec));
         if (correction.isEmpty()) {
-            String note = Correction.intendedProperty(key)
-                    .flatMap(intendedKey -> new Correction(intendedKey, text(field), spec).otherAdvice())
+            String note = Correction.findIntendedProperty(key)
+                    .flatMap(intendedKey -> new Correction(intendedKey, textOf(field), spec).findAlternativeAdvice())
                     .orElse("passed on as the system property " + PREFIX + key);
             findings.note(field.key(), path, Intent.explained("unknown to ZooKeeper: " + note, key));
             return;
@@ -113,10 +117,10 @@ public final class ZooCfgRule implements SpecRule {
         findings.violation(
                 field.key(),
                 path,
-                ServerKeys.ofHeading(key).isPresent()
+                ServerKeys.findByHeading(key).isPresent()
                         ? "is a heading in the guide of ZooKeeper, not a key: "
-                                + correction.get().advice("use " + intendedKey)
-                        : "unknown key: " + correction.get().advice("did you mean " + intendedKey + "?"));
+                                + correction.get().buildAdvice("use " + intendedKey)
+                        : "unknown key: " + correction.get().buildAdvice("did you mean " + intendedKey + "?"));
     }
 
     private static void checkValue(String key, Field field, Findings findings) {
@@ -139,10 +143,10 @@ public final class ZooCfgRule implements SpecRule {
                     value.location(),
                     path,
                     "YAML parsers disagree on the value of " + text
-                            + Scalars.hint(value, KeyValues.kind(key).scalar()));
+                            + Scalars.hint(value, KeyValues.kindOf(key).scalar()));
         } else {
-            KeyValues.findError(key, text).ifPresent(why -> findings.violation(value.location(), path, why));
-            KeyValues.warning(key, text).ifPresent(risk -> findings.note(value.location(), path, risk));
+            KeyValues.findError(key, text).ifPresent(error -> findings.violation(value.location(), path, error));
+            KeyValues.findWarning(key, text).ifPresent(risk -> findings.note(value.location(), path, risk));
         }
     }
 
@@ -151,14 +155,14 @@ public final class ZooCfgRule implements SpecRule {
      * then waits for that follower until the limit expires.
      */
     private static void checkInitLimit(Mapping config, Findings findings) {
-        long tick = config.scalar("tickTime")
+        long tickMillis = config.scalar("tickTime")
                 .filter(value -> KeyValues.findError("tickTime", value.text()).isEmpty())
                 .map(value -> Long.parseLong(value.text()))
                 .orElse(DEFAULT_TICK_MILLIS);
         config.scalar("initLimit")
                 .filter(value -> KeyValues.findError("initLimit", value.text()).isEmpty())
                 .ifPresent(value -> {
-                    Duration limit = Duration.ofMillis(tick * Long.parseLong(value.text()));
+                    Duration limit = Duration.ofMillis(tickMillis * Long.parseLong(value.text()));
                     if (limit.compareTo(LONG_INIT_LIMIT) > 0) {
                         findings.note(
                                 value.location(),
