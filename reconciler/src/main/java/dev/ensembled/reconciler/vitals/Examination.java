@@ -9,6 +9,7 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server.Serving;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.VitalSign;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import dev.ensembled.reconciler.spec.validation.pod.ContainerMemory;
 import java.time.Instant;
 import java.util.Collections;
@@ -213,7 +214,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                                                             .id(),
                                                     percent,
                                                     Limits.ZXID_PERCENT,
-                                                    Remedies.suggestNewEpoch(Trends.epoch(zxid(newestMember))))));
+                                                    Remedies.suggestNewEpoch(Zxid.epoch(zxid(newestMember))))));
                 });
     }
 

@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.vitals;
 import dev.ensembled.reconciler.observed.Load;
 import dev.ensembled.reconciler.observed.Load.Total;
 import dev.ensembled.reconciler.observed.Server.Serving;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -86,10 +87,10 @@ record MemberTrend(
             return cachedSinceStart(newLoad, cacheSize);
         }
         // A transaction may have many writes. Only zxids count transactions, and only within an epoch.
-        long transactions = Trends.epoch(server.zxid()) == Trends.epoch(zxid)
-                        && server.since().equals(since)
-                ? Math.max(0, server.zxid() - zxid)
-                : newWrites.count();
+        long transactions =
+                Zxid.epoch(server.zxid()) == Zxid.epoch(zxid) && server.since().equals(since)
+                        ? Math.max(0, server.zxid() - zxid)
+                        : newWrites.count();
         long bytes = heapUsedByWrites(newWrites.sum(), newLoad.dataBytes() - load.dataBytes());
         return transactions > cacheSize
                 ? bytes / transactions * cacheSize

@@ -5,6 +5,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.DataSettings;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ public final class Trends {
         int currentLineup = lineup(observed);
         long currentEpoch = observed.leader()
                 .flatMap(leader -> leader.server().serving())
-                .map(leader -> epoch(leader.zxid()))
+                .map(leader -> Zxid.epoch(leader.zxid()))
                 .orElse(epoch);
         if (currentLineup != lineup) {
             return new Trends(currentLineup, now, currentEpoch, Episode.NONE, updatedMembers);
@@ -80,10 +81,6 @@ public final class Trends {
                 observed.members().stream()
                         .flatMap(member -> member.instance().map(Instance::uid).stream())
                         .toList());
-    }
-
-    static long epoch(long zxid) {
-        return zxid >>> Integer.SIZE;
     }
 
     Optional<MemberTrend> of(Member member) {

@@ -27,7 +27,7 @@ public final class Epochs {
         return LongStream.concat(
                         LongStream.of(Zxid.parse(status.configVersion())),
                         status.members().stream().mapToLong(MemberStatus::zxidOrZero))
-                .map(zxid -> zxid >>> Integer.SIZE)
+                .map(Zxid::epoch)
                 .max()
                 .orElse(0);
     }
@@ -42,7 +42,7 @@ public final class Epochs {
      * different ensemble.
      */
     public static long forData(long plannedEpoch, String zxid) {
-        return Math.max(plannedEpoch, (Zxid.parse(zxid) >>> Integer.SIZE) + FAR_AHEAD);
+        return Math.max(plannedEpoch, Zxid.epoch(Zxid.parse(zxid)) + FAR_AHEAD);
     }
 
     /** Returns why servers cannot start with this data, and what to do; empty if they can. */

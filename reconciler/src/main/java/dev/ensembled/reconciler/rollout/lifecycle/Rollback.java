@@ -18,6 +18,7 @@ import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.RollbackRequest;
 import dev.ensembled.reconciler.spec.model.RollbackStatus;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -182,8 +183,7 @@ public final class Rollback {
 
     private boolean servesRestoredData(RollbackRequest request) {
         return situation.observed().leader().isPresent()
-                && (situation.members().version() >>> Integer.SIZE)
-                        >= (request.configVersion() >>> Integer.SIZE) + Epochs.FAR_AHEAD;
+                && Zxid.epoch(situation.members().version()) >= Zxid.epoch(request.configVersion()) + Epochs.FAR_AHEAD;
     }
 
     private Optional<String> findFailure(RollbackRequest request) {

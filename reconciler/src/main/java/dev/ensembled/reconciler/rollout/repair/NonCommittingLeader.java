@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.rollout.gate.GateCheck;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.FailedSanityTest;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -92,7 +93,7 @@ final class NonCommittingLeader {
                 .filter(leader -> leader.instance().isPresent()
                         && leader.server()
                                 .serving()
-                                .filter(serving -> epoch(serving.zxid()) == epoch(serving.configVersion()))
+                                .filter(serving -> Zxid.epoch(serving.zxid()) == Zxid.epoch(serving.configVersion()))
                                 .filter(serving -> counter(serving.configVersion()) > 0)
                                 .filter(serving -> !situation.isSanityTested(serving.membership()))
                                 .isPresent());
@@ -119,10 +120,6 @@ final class NonCommittingLeader {
         return findSuspect(situation)
                 .filter(NonCommittingLeader::hasCommittedNothing)
                 .isPresent();
-    }
-
-    private static long epoch(long zxid) {
-        return zxid >>> Integer.SIZE;
     }
 
     private static long counter(long zxid) {

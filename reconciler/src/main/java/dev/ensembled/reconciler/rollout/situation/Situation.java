@@ -257,7 +257,7 @@ public record Situation(
         // A follower's zxid keeps the previous epoch until the first write.
         String epoch = observed.leader()
                 .flatMap(leader -> leader.server().serving())
-                .map(leader -> Long.toHexString(leader.zxid() >>> Integer.SIZE))
+                .map(leader -> Long.toHexString(Zxid.epoch(leader.zxid())))
                 .orElse("");
         String version = membership()
                 .map(committedMembership -> Long.toHexString(committedMembership.version()))
