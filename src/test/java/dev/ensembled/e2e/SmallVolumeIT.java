@@ -7,11 +7,14 @@ import static org.awaitility.Awaitility.await;
 import dev.ensembled.e2e.harness.Ballast;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.Figures;
 import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.Stage;
 import dev.ensembled.e2e.harness.TestCluster;
 import dev.ensembled.e2e.harness.VolumeClaims;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +38,9 @@ class SmallVolumeIT {
 
     @Test
     void writesOfMoreThanTwiceTheVolumeDoNotFillIt() {
-        assumeThat(TestCluster.script()).as("the nodes run on this machine").isPresent();
         EnsembleFile file = STAGE.file("small", 3).with("storage: {size: 128Mi}");
-        Ensemble ensemble = STAGE.create(file);
-        STAGE.push(file.with("stopped: true"));
-        await("stopped").atMost(Duration.ofMinutes(5)).until(() -> ensemble.reason("Ready")
-                .equals("Stopped"));
-        VolumeClaims claims = new VolumeClaims(STAGE.client(), STAGE.namespace(), "small");
-        claims.uids().keySet().forEach(claim -> unmounts.add(claims.enforceSize(claim)));
-        String commit = STAGE.push(file);
-        STAGE.awaitSettled(ensemble, commit);
+        Ensemble ensemble = STAGE.track(file);
+        String commit = createOnEnforcedVolumes(ensemble, file);
 
         try (Ledger ledger = Ledger.open(ensemble.clientAddress(), Duration.ofMillis(200))) {
             Ballast.overwrite(ensemble.clientAddress(), "/hot", 100_000, 3_000);
@@ -78,6 +74,45 @@ class SmallVolumeIT {
         STAGE.awaitSettled(ensemble, STAGE.push(file.with("storage: {size: 256Mi}")));
         assertThat(ensemble.pods().uids()).isEqualTo(pods);
         assertThat(STAGE.configMap("hostpath-config-sizes")).containsEntry("log-bytes", "268435456");
+    }
+
+    @Test
+    void volumeThatFillsIsReportedWhileWritesStillSucceed() {
+        EnsembleFile file =
+                STAGE.file("unpurged", 1).with("storage: {size: 256Mi}").with("config: {autopurge.purgeInterval: 0}");
+        Ensemble ensemble = STAGE.track(file);
+        createOnEnforcedVolumes(ensemble, file);
+
+        await("the volume is over its limit").atMost(Duration.ofMinutes(5)).until(() -> {
+            Ballast.overwrite(ensemble.clientAddress(), "/hot", 30_000, 200);
+            return percentUsed(ensemble.pod(0)) > 80;
+        });
+        Instant overLimit = Instant.now();
+        await("the finding")
+                .atMost(Duration.ofMinutes(6))
+                .until(() -> ensemble.condition("VolumeFilling"), "True"::equals);
+
+        Report.add(
+                "VolumeFilling",
+                List.of("- reported after " + Figures.seconds(Duration.between(overLimit, Instant.now()))));
+        assertThat(ensemble.message("VolumeFilling"))
+                .startsWith("member 1: the data volume is 8")
+                .endsWith("spec: {storage: {size: 512Mi}}");
+        Ballast.create(ensemble.clientAddress(), "/still-writable", 100);
+    }
+
+    /** Returns the commit at which the ensemble has settled. A volume can be moved only while its server is stopped. */
+    private String createOnEnforcedVolumes(Ensemble ensemble, EnsembleFile file) {
+        assumeThat(TestCluster.script()).as("the nodes run on this machine").isPresent();
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        STAGE.push(file.with("stopped: true"));
+        await("stopped").atMost(Duration.ofMinutes(5)).until(() -> ensemble.reason("Ready")
+                .equals("Stopped"));
+        VolumeClaims claims = new VolumeClaims(STAGE.client(), STAGE.namespace(), file.name());
+        claims.uids().keySet().forEach(claim -> unmounts.add(claims.enforceSize(claim)));
+        String commit = STAGE.push(file);
+        STAGE.awaitSettled(ensemble, commit);
+        return commit;
     }
 
     private static int mebibytesUsed(String pod) {
