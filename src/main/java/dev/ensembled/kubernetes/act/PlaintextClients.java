@@ -22,16 +22,18 @@ public record PlaintextClients(Administration administration) {
                 ClientPorts.of(names, liveObjects, Optional::empty).plaintextAddresses().values().stream()
                         .flatMap(port -> administration.listClients(port).stream())
                         .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
-        return sessions.isEmpty() ? new Outcome.Applied() : new Outcome.Blocked(Gate.PLAIN_CLIENTS, describe(sessions));
+        return sessions.isEmpty()
+                ? new Outcome.Applied()
+                : new Outcome.Blocked(Gate.PLAIN_CLIENTS, describe(names.ports().client(), sessions));
     }
 
-    private static String describe(Map<String, Long> sessions) {
+    private static String describe(int port, Map<String, Long> sessions) {
         String listedClients = sessions.entrySet().stream()
                 .limit(MAX_LISTED)
                 .map(client -> client.getKey() + " (sessions: " + client.getValue() + ")")
                 .collect(Collectors.joining(", "));
         int omittedCount = sessions.size() - MAX_LISTED;
-        return "clients are connected to port 2181 without TLS: " + listedClients
+        return "clients are connected to port " + port + " without TLS: " + listedClients
                 + (omittedCount > 0 ? " and " + omittedCount + " more" : "")
                 + ". Move them to the TLS port, or set spec.tls.client.required to false";
     }
