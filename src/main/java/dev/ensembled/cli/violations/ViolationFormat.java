@@ -27,7 +27,7 @@ public interface ViolationFormat {
     /** The warnings worth reporting. Excludes those about ignored documents of other kinds, which may be numerous. */
     default List<Violation> relevantWarnings(ParsedCommit parsed) {
         return parsed.notes().stream()
-                .filter(note -> !note.message().startsWith("ignored: "))
+                .filter(note -> !note.message().startsWith(Violation.IGNORED))
                 .toList();
     }
 

@@ -135,17 +135,17 @@ final class DocumentReader {
             findings.addNote(
                     document.location(),
                     "",
-                    "ignored: cannot be parsed and does not declare the kind " + ZooKeeperEnsemble.KIND + ": "
-                            + document.problems().get(0).message());
+                    Violation.IGNORED + "cannot be parsed and does not declare the kind " + ZooKeeperEnsemble.KIND
+                            + ": " + document.problems().get(0).message());
         } else if (root.isPresent() && root.get() instanceof Mapping mapping) {
             String kind = mapping.scalar("kind")
                     .map(Scalar::text)
                     .map(text -> "kind " + text + ", not " + ZooKeeperEnsemble.KIND)
                     .orElse("kind is not set");
-            findings.addNote(mapping.location(), "", "ignored: " + kind);
+            findings.addNote(mapping.location(), "", Violation.IGNORED + kind);
         } else {
-            root.ifPresent(node ->
-                    findings.addNote(node.location(), "", "ignored: not a Kubernetes object, but " + node.describe()));
+            root.ifPresent(node -> findings.addNote(
+                    node.location(), "", Violation.IGNORED + "not a Kubernetes object, but " + node.describe()));
         }
     }
 

@@ -167,7 +167,7 @@ public final class SpecReader {
             if (readError.declaresEnsemble()) {
                 findings.addViolation(Location.START, "", readError.reason());
             } else {
-                findings.addNote(Location.START, "", "ignored: " + readError.reason());
+                findings.addNote(Location.START, "", Violation.IGNORED + readError.reason());
             }
         });
         return documents.stream()

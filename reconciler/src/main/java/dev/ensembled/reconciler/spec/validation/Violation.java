@@ -13,6 +13,9 @@ import dev.ensembled.reconciler.spec.model.SafeText;
 public record Violation(String file, int line, int column, String field, String message)
         implements Comparable<Violation> {
 
+    /** Starts the message of a note about a file or document that was skipped. */
+    public static final String IGNORED = "ignored: ";
+
     private static final java.util.Comparator<Violation> ORDER = java.util.Comparator.comparing(Violation::file)
             .thenComparingInt(Violation::line)
             .thenComparingInt(Violation::column)
