@@ -51,23 +51,23 @@ public record Teardown(KubernetesClient client) {
 
     /**
      * Deletes the ensemble's objects, and returns true once none is left. To protect a newer ensemble with the same
-     * name, the objects are listed before {@code isStillDue} is checked, and are deleted by UID.
+     * name, the objects are listed before {@code isStillRequired} is checked, and are deleted by UID.
      *
-     * @param isStillDue whether this exact resource still exists, is being deleted, and requires the teardown
+     * @param isStillRequired whether this exact resource still exists, is being deleted, and requires the teardown
      * @throws PlatformRejectionException if the API server rejects the deletion of the PVCs
      */
-    boolean advance(ObjectNames names, GenericKubernetesResource resource, BooleanSupplier isStillDue) {
-        return deleteObjects(names, isStillDue)
-                && (!Lifecycle.deletesVolumes(resource) || deleteVolumes(names, isStillDue));
+    boolean advance(ObjectNames names, GenericKubernetesResource resource, BooleanSupplier isStillRequired) {
+        return deleteObjects(names, isStillRequired)
+                && (!Lifecycle.deletesVolumes(resource) || deleteVolumes(names, isStillRequired));
     }
 
-    private boolean deleteVolumes(ObjectNames names, BooleanSupplier isStillDue) {
+    private boolean deleteVolumes(ObjectNames names, BooleanSupplier isStillRequired) {
         Claims claims = new Claims(client);
         List<PersistentVolumeClaim> volumeClaims = claims.list(names, member -> true);
         if (volumeClaims.isEmpty()) {
             return true;
         }
-        if (!isStillDue.getAsBoolean()) {
+        if (!isStillRequired.getAsBoolean()) {
             return false;
         }
         Outcome outcome = claims.delete(names, volumeClaims);
@@ -81,7 +81,7 @@ public record Teardown(KubernetesClient client) {
         return outcome.isApplied();
     }
 
-    private boolean deleteObjects(ObjectNames names, BooleanSupplier isStillDue) {
+    private boolean deleteObjects(ObjectNames names, BooleanSupplier isStillRequired) {
         EnsembleObjects liveObjects = new FreshObjects(client).read(names);
         List<HasMetadata> managedObjects = Stream.concat(
                         liveObjects
@@ -90,11 +90,11 @@ public record Teardown(KubernetesClient client) {
                                 .filter(names::isOurs),
                         listDataPods(names))
                 .toList();
-        List<HasMetadata> undeletedObjects = managedObjects.stream()
+        List<HasMetadata> objectsToDelete = managedObjects.stream()
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null)
                 .toList();
-        if (!undeletedObjects.isEmpty() && isStillDue.getAsBoolean()) {
-            undeletedObjects.forEach(object -> delete(names, object));
+        if (!objectsToDelete.isEmpty() && isStillRequired.getAsBoolean()) {
+            objectsToDelete.forEach(object -> delete(names, object));
         }
         return managedObjects.isEmpty() && liveObjects.pods().isEmpty();
     }

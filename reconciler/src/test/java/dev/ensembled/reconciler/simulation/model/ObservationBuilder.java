@@ -38,7 +38,7 @@ public final class ObservationBuilder {
         int maxUnavailable = Math.min(
                 desired.spec().budget().maxUnavailable(),
                 ToleratedDisruptions.of(desired, members, status, Instant.ofEpochMilli(cluster.now())));
-        boolean lags = snapshot.hasOutdatedClaimTemplates(desired, bytes(desired));
+        boolean outdatedClaimTemplates = snapshot.hasOutdatedClaimTemplates(desired, bytes(desired));
         ModelTemplate desiredTemplate = snapshot.templateFor(ModelTemplate.of(desired.spec()));
         ModelTemplate released = snapshot.applied().orElse(desiredTemplate);
         boolean isUnreleased = !released.equals(desiredTemplate);
@@ -46,17 +46,17 @@ public final class ObservationBuilder {
                 ? Optional.of(Unreleased.of(
                         desiredTemplate.aspects(),
                         members,
-                        snapshot.objects(desiredTemplate, replicas, maxUnavailable, lags)))
+                        snapshot.objects(desiredTemplate, replicas, maxUnavailable, outdatedClaimTemplates)))
                 : Optional.empty();
         Optional<Revision> fallback = members.stream()
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> instance.revision().equals(status.memory().sanityTestedRevision())
                         && !instance.revision().equals(released.id()))
-                .filter(instance -> keepsLogOf(instance, released))
+                .filter(instance -> hasSameLogVolume(instance, released))
                 .map(instance -> new Revision(instance.revision(), instance.aspects()))
                 .findFirst();
         return new Observed(
-                        snapshot.objects(released, replicas, maxUnavailable, lags && !isUnreleased),
+                        snapshot.objects(released, replicas, maxUnavailable, outdatedClaimTemplates && !isUnreleased),
                         new Revisions(snapshot.target(), unreleased, fallback),
                         members,
                         snapshot.budgets(),
@@ -73,7 +73,7 @@ public final class ObservationBuilder {
     }
 
     /** As on Kubernetes, a revision is not withdrawn if that would move the transaction log. */
-    private static boolean keepsLogOf(Instance instance, ModelTemplate released) {
+    private static boolean hasSameLogVolume(Instance instance, ModelTemplate released) {
         return released.log() != LogVolume.LEAVING && ModelTemplate.logOf(instance.revision()) == released.log();
     }
 
@@ -132,22 +132,22 @@ public final class ObservationBuilder {
     }
 
     private Server serving(ModelMember member) {
-        boolean counts =
+        boolean reportsLearners =
                 member.isLeader && !member.stale && member.responses.role(Role.LEADER, cluster.now()) == Role.LEADER;
         return new Server.Serving(
                 member.responses.role(member.role(), cluster.now()),
                 member.disk.zxid,
                 member.activeMembership,
-                counts ? inSync(member, true) : 0,
-                counts ? inSync(member, false) : 0,
-                counts ? learners(member) : 0,
+                reportsLearners ? countSyncedLearners(member, true) : 0,
+                reportsLearners ? countSyncedLearners(member, false) : 0,
+                reportsLearners ? countLearners(member) : 0,
                 0,
                 Instant.ofEpochMilli(member.modeSince),
                 member.template.reportedVersion(),
                 Map.of());
     }
 
-    private int inSync(ModelMember leader, boolean voting) {
+    private int countSyncedLearners(ModelMember leader, boolean voting) {
         int count = 0;
         for (ModelMember member : cluster.members) {
             boolean counted = voting
@@ -160,7 +160,7 @@ public final class ObservationBuilder {
         return count;
     }
 
-    private int learners(ModelMember leader) {
+    private int countLearners(ModelMember leader) {
         int count = 0;
         for (ModelMember member : cluster.members) {
             if (member != leader && member.connected(cluster.now())) {
