@@ -3,6 +3,7 @@ package dev.ensembled.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ensembled.Polling;
 import dev.ensembled.kubernetes.client.ClusterCache;
 import dev.ensembled.kubernetes.client.KubernetesClients;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -176,18 +178,10 @@ class ClusterLoginsIT {
         try (AuthenticatedUser deletedUser = logins.login(token("gone")).orElseThrow()) {
             admin.serviceAccounts().inNamespace(namespace).withName("gone").delete();
             // The API server caches an authentication result for a few seconds
-            org.junit.jupiter.api.Assertions.assertTimeoutPreemptively(java.time.Duration.ofMinutes(1), () -> {
-                while (true) {
-                    try {
-                        deletedUser.ensembles(namespace).get("kafka");
-                    } catch (TargetException e) {
-                        if (e.getMessage().contains("Log in again")) {
-                            return;
-                        }
-                        Thread.sleep(200);
-                    }
-                }
-            });
+            Polling.within(Duration.ofMinutes(1)).untilAsserted(() -> assertThatThrownBy(
+                            () -> deletedUser.ensembles(namespace).get("kafka"))
+                    .isInstanceOf(TargetException.class)
+                    .hasMessageContaining("Log in again"));
             assertThat(deletedUser.mayRequest(kafka)).isFalse();
         }
     }

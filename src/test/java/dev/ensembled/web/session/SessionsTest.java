@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.client.AuthenticatedUser;
 import dev.ensembled.client.Ensembles;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,22 +16,7 @@ class SessionsTest {
     private static final EnsembleId KAFKA = new EnsembleId("streaming", "kafka");
 
     private Instant now = Instant.parse("2026-03-01T12:00:00Z");
-    private final Sessions sessions = new Sessions(new Clock() {
-        @Override
-        public Instant instant() {
-            return now;
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            throw new UnsupportedOperationException();
-        }
-    });
+    private final Sessions sessions = new Sessions(FakeClock.following(() -> now));
     private final List<String> loggedOut = new ArrayList<>();
     private int permissionChecks;
 
