@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the packaged daemon's notifications using real servers. The test is slow because a member must be down for 30
  * seconds.
  */
+@Tag("integration")
 @Tag("long")
 class NotificationsIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";

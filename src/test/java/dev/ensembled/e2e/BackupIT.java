@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * restores subtrees, and creates a copy on a newer version.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class BackupIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final String CONFIG =

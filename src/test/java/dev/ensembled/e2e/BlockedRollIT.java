@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Verifies that a blocked rolling restart stops, reports the reason, and resumes once its gate opens. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class BlockedRollIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Verifies that manual changes are reverted and that nothing is written when nothing has changed. */
+@Tag("kind")
 class DriftIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

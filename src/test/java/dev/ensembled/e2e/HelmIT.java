@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Installs, upgrades and uninstalls the chart with the real Helm. */
+@Tag("kind")
 class HelmIT {
     private static final String DAEMON_NAMESPACE = "e2e-helm-" + Long.toString(System.currentTimeMillis() / 1000, 36);
     private static final String NAMESPACE = DAEMON_NAMESPACE + "-zk";

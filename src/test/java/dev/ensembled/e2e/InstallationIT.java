@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Verifies that the API server accepts the manifests in k8s/ and that the daemon has exactly the permissions it needs.
  */
+@Tag("kind")
 class InstallationIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("install").withoutNetworkAccess();

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Plans a change before pushing it, and verifies that the rollout matches the plan. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class PlanIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Bootstraps an ensemble and verifies that servers restart one at a time, even if the rollout is disrupted. */
 @Isolated("measures timings")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class RollIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("roll");

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An ensemble scales up and down under load, one member at a time, without affecting the remaining members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class ScaleIT {
     private static final Duration MAX_WRITE_PAUSE = Duration.ofSeconds(10);
 

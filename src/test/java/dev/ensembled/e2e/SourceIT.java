@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An error in a commit affects only the ensemble with the invalid file, and never causes a deletion. */
+@Tag("kind")
 class SourceIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

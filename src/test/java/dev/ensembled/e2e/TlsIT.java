@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests quorum and client TLS, including enabling TLS on a running ensemble without losing writes. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class TlsIT {
     private static final int ELECTION_PORT = 3888;
     private static final String QUORUM = "kafka-quorum-tls";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests ZooKeeper upgrades. One server is upgraded and soaked first; the rest follow, with the leader last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kind")
 class UpgradeIT {
     private static final Duration SOAK = Duration.ofSeconds(10);
 
