@@ -79,7 +79,7 @@ public class EndpointsReport implements Driver.Listener {
     private static Endpoints.Endpoint toEndpoint(Member member, Long pid, SortedMap<String, String> services) {
         return new Endpoints.Endpoint(
                 member.id(),
-                member.server().describe(),
+                member.server().statusRole(),
                 member.clientAddress().map(Member.HostPort::toString).orElse(null),
                 pid,
                 services);

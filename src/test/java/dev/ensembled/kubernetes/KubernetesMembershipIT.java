@@ -37,7 +37,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
                 .isInstanceOf(Outcome.Applied.class);
         TestNamespace.await(
                 "the learner to become an observer",
-                () -> member(larger, 4).server().describe().equals("observer"));
+                () -> member(larger, 4).server().statusRole().equals("observer"));
         Membership fourMembers = committedMembership();
         assertThat(fourMembers.observers()).containsExactly(4);
 

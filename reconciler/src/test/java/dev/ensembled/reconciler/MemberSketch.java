@@ -371,7 +371,7 @@ public final class MemberSketch {
         return exists && !(server instanceof Serving) && !justBecameUnknown
                 ? Optional.of(MemberStatusSketch.of(id)
                         .instance("kafka-" + (id - 1))
-                        .role(problem == Problem.UNRESPONSIVE ? MemberStatus.HUNG : server.describe())
+                        .role(problem == Problem.UNRESPONSIVE ? MemberStatus.HUNG : server.statusRole())
                         .revision(revision)
                         .ready(ready)
                         .since(stateSince)

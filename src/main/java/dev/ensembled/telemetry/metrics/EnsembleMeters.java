@@ -146,7 +146,7 @@ final class EnsembleMeters {
         backups.update(result.status());
         Map<Integer, String> currentRoles = new TreeMap<>();
         for (Member member : result.observed().members()) {
-            member.server().serving().ifPresent(serving -> currentRoles.put(member.id(), serving.describe()));
+            member.server().serving().ifPresent(serving -> currentRoles.put(member.id(), serving.statusRole()));
         }
         Optional<Integer> currentLeader = result.observed().leader().map(Member::id);
         if (currentLeader.isPresent()) {

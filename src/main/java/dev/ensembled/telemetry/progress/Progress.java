@@ -152,7 +152,7 @@ final class Progress {
                     if (isNew && phase == RestartPhase.SERVING) {
                         Duration duration = Duration.between(restart.startTime(), now);
                         publish(listener -> listener.memberRejoined(
-                                subject, member.id(), member.server().describe(), duration));
+                                subject, member.id(), member.server().statusRole(), duration));
                     }
                 }
             }
@@ -220,7 +220,7 @@ final class Progress {
                             .filter(candidate -> candidate.id() == memberId)
                             .findFirst());
             Optional<String> role = member.filter(Member::isServing)
-                    .map(candidate -> candidate.server().describe());
+                    .map(candidate -> candidate.server().statusRole());
             publish(listener -> listener.stepAttempted(subject, attempt, role));
             if (applied && attempt.step().kind().restartsMember()) {
                 member.flatMap(Member::instance).ifPresent(oldInstance -> {

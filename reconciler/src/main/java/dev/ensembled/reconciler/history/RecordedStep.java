@@ -79,7 +79,7 @@ public record RecordedStep(
                 truncate(step.describe()),
                 step.affectedMember().orElse(null),
                 member.filter(Member::isServing)
-                        .map(servingMember -> servingMember.server().describe())
+                        .map(servingMember -> servingMember.server().statusRole())
                         .orElse(null),
                 member.filter(candidate -> isRestart)
                         .flatMap(Member::instance)

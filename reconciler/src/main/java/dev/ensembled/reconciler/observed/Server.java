@@ -114,7 +114,7 @@ public sealed interface Server {
         }
 
         @Override
-        public String describe() {
+        public String statusRole() {
             return role.name().toLowerCase(Locale.ROOT);
         }
 
@@ -132,7 +132,7 @@ public sealed interface Server {
         }
 
         @Override
-        public String describe() {
+        public String statusRole() {
             return "not serving";
         }
     }
@@ -145,7 +145,7 @@ public sealed interface Server {
         }
 
         @Override
-        public String describe() {
+        public String statusRole() {
             return "down";
         }
     }
@@ -181,7 +181,7 @@ public sealed interface Server {
         }
 
         @Override
-        public String describe() {
+        public String statusRole() {
             return "unknown";
         }
     }
@@ -190,7 +190,7 @@ public sealed interface Server {
      * The role or state as stored in {@code status.members[].role}. Later cycles compare these values, so they must not
      * change.
      */
-    String describe();
+    String statusRole();
 
     /** Details about the state, for display; empty if the server is serving. */
     String detail();

@@ -100,8 +100,8 @@ record MemberReport(Member member, Optional<MemberStatus> previousEntry, Situati
                 .filter(instance -> !member.isServing() && instance.phase() != Instance.Phase.RUNNING)
                 .map(MemberReport::phase)
                 .orElseGet(() -> Evidence.contradiction(situation, member).isPresent()
-                        ? new Server.Unknown("").describe()
-                        : member.server().describe());
+                        ? new Server.Unknown("").statusRole()
+                        : member.server().statusRole());
     }
 
     /** The platform reports a server as crashed even if it is merely waiting for a start permit. */

@@ -121,7 +121,7 @@ public final class MutatedRollout {
         return new MemberStatus(
                 status.id(),
                 status.name(),
-                Evidence.isHung(member) ? MemberStatus.HUNG : member.server().describe(),
+                Evidence.isHung(member) ? MemberStatus.HUNG : member.server().statusRole(),
                 status.zxid(),
                 status.revision(),
                 false,

@@ -62,7 +62,7 @@ public final class Evidence {
 
     /** The roles shown in the status when a member is hung or not serving, and no other server contradicts that. */
     private static final Set<String> NOT_SERVING_ROLES =
-            Set.of(new Server.NotServing("").describe(), new Server.Down("").describe(), MemberStatus.HUNG);
+            Set.of(new Server.NotServing("").statusRole(), new Server.Down("").statusRole(), MemberStatus.HUNG);
 
     private final Member member;
 
@@ -236,7 +236,7 @@ public final class Evidence {
                                 .map(other -> "member " + other.id() + " "
                                         + (other.isServing()
                                                 ? "reports the role "
-                                                        + other.server().describe()
+                                                        + other.server().statusRole()
                                                 : "cannot be read"))
                                 .collect(joining(", "))
                         + ", and no quorum is visible without member " + member.id()

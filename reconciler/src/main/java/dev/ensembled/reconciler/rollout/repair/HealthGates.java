@@ -154,7 +154,7 @@ final class HealthGates {
 
     private static Optional<Closed> reportWrongRole(Situation situation, Member member, boolean shouldVote) {
         String reason = "member " + member.id() + " reports the role "
-                + member.server().describe() + "; expected " + (shouldVote ? "a voter" : "an observer")
+                + member.server().statusRole() + "; expected " + (shouldVote ? "a voter" : "an observer")
                 + " according to the committed configuration";
         RolloutStatus rolloutStatus = situation.observed().status().rollout();
         boolean isSameGate = rolloutStatus != null

@@ -269,7 +269,7 @@ final class UnavailableMember {
     }
 
     private String detail() {
-        return member.server().describe() + ": " + member.server().detail()
+        return member.server().statusRole() + ": " + member.server().detail()
                 + Evidence.contradiction(situation, member)
                         .map(contradiction -> ". Other servers contradict that: " + contradiction)
                         .orElse("");
@@ -341,7 +341,7 @@ final class UnavailableMember {
         return situation.observed().status().members().stream()
                 .filter(status -> status.id() == member.id() && status.since() != null)
                 .filter(status -> member.server().isUnknown()
-                        && member.server().describe().equals(status.role()))
+                        && member.server().statusRole().equals(status.role()))
                 .map(status -> Instant.parse(status.since()))
                 .findFirst();
     }

@@ -91,7 +91,7 @@ public final class ProgressDeadline {
      */
     private Instant servingSince() {
         return reportedStatus()
-                .map(status -> member.server().describe().equals(status.role())
+                .map(status -> member.server().statusRole().equals(status.role())
                         ? Instant.parse(status.since())
                         : situation.now())
                 .or(() -> member.server().serving().map(Server.Serving::since))
