@@ -5,7 +5,7 @@ jobs:
   validate:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
       # Once you render overlays: the plan shows only what is rendered, so that must be up to date.
       - run: if [ -d .kustomize ]; then .kustomize/render --check; fi
       # A release of ensembled, which needs nothing else: adapt the address, and use the version of your daemon.
