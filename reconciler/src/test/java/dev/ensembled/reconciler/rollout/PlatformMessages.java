@@ -111,7 +111,7 @@ final class PlatformMessages {
                 rejection(
                         Gate.PLAIN_CLIENTS,
                         "Clients without TLS are connected",
-                        "clients are connected to port 2181 without TLS: {10.244.1.7}{ (sessions: 2)}{}. Move them to the"
+                        "clients are connected to port {2181} without TLS: {10.244.1.7}{ (sessions: 2)}{}. Move them to the"
                                 + " TLS port, or set spec.tls.client.required to false"),
                 rejection(
                         Gate.USERS,
